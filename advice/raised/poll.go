@@ -67,7 +67,7 @@ func (p *Poll) forecastUnder(topic string, limits topicconfig.Limits) *forecast.
 }
 
 func (p *Poll) withoutExempt(topic string, r *forecast.TopicReport) *forecast.TopicReport {
-	return r.Without(func(group string) bool { return p.Readers.Of(p.Snapshot, group, topic).Exempt() })
+	return r.Without(func(f *forecast.Pair) bool { return p.Readers.Of(p.Snapshot, f.Key.Group, topic).Exempt() })
 }
 
 // Fresh reports whether all offsets that the forecast depends on were read in this poll, and not in an

@@ -48,7 +48,7 @@ func (fc *forecaster) classify(f *Pair, e *readers.Entry, position model.Offset)
 	switch f.Status {
 	case StatusAbandoned, StatusLeft:
 		f.Unconsumed = f.AsUnconsumed()
-		f.Unconsumed.Replaced = pair.Activity().Replaced
+		f.Unconsumed.Replaced, f.Unconsumed.KeptUp = pair.Activity().Replaced, pair.Activity().KeptUp
 	case StatusNeverCommitted:
 		// Nothing is at risk if the group never commits at all, or another instance of its service reads this partition. If
 		// its offsets are stored outside Kafka and are stale (Lapsed), f.Unconsumed stays unknown.
@@ -62,7 +62,8 @@ func (fc *forecaster) classify(f *Pair, e *readers.Entry, position model.Offset)
 			f.Unconsumed.MayBeAssigned = e.MayBeAssigned && f.Unconsumed.Offsets.Or(0) > 0
 		}
 		if e.GivenUp != nil { // A group that has given up the topic needs no offset here either.
-			f.Status, f.Unconsumed.Replaced = statusOf(g, e.GivenUp), e.GivenUp.Activity().Replaced
+			f.Status = statusOf(g, e.GivenUp)
+			f.Unconsumed.Replaced, f.Unconsumed.KeptUp = e.GivenUp.Activity().Replaced, e.GivenUp.Activity().KeptUp
 		}
 	case StatusRemainder:
 		setUnconsumed(f, g, fc.unreadFrom(pair.Remainder().NoRecordsBelow))
@@ -142,6 +143,11 @@ func (fc *forecaster) neverRead(g *model.Group) unread {
 	if end, known := logs.EndAt(fc.Log, began); known {
 		return fc.unreadFrom(end)
 	}
+	return fc.wholeLogUnread()
+}
+
+// wholeLogUnread describes the whole log, assuming that nobody reads it.
+func (fc *forecaster) wholeLogUnread() unread {
 	if !fc.wholeLog.IsKnown() {
 		fc.wholeLog = model.Known(fc.unreadFrom(0))
 	}

@@ -29,7 +29,7 @@ func (s *Standing) code(c *rows.Coder) {
 }
 
 func (p *Position) code(c *rows.Coder) {
-	c.Flags(&p.LooksUnused, &p.SeemsRetired, &p.Renewed, &p.DeletionLooksLikeExpiry, &p.ResetUnproven)
+	c.Flags(&p.LooksUnused, &p.SeemsRetired, &p.Renewed, &p.DeletionLooksLikeExpiry, &p.ResetUnproven, &p.IsUnassigned)
 	rows.Int(c, &p.Kind)
 	rows.Int(c, &p.Offset)
 	rows.Maybe(c, &p.FirstUnread, &p.BeforeOvershoot)
@@ -37,7 +37,8 @@ func (p *Position) code(c *rows.Coder) {
 }
 
 func (b *Backlog) code(c *rows.Coder) {
-	c.Flags(&b.OpenTransaction)
+	c.Flags(&b.OpenTransaction, &b.CommitIsNotDue)
+	rows.Int(c, &b.Markers)
 	rows.Maybe(c, &b.Offsets, &b.FailoverExposed)
 	rows.Maybe(c, &b.Bytes)
 	rows.Maybe(c, &b.Age, &b.Waited)
@@ -72,7 +73,7 @@ func (u *Unconsumed) code(c *rows.Coder) {
 	if c.Omits(*u == Unconsumed{}) {
 		return
 	}
-	c.Flags(&u.Deleted, &u.Replaced, &u.SeenArriving, &u.MayBeAssigned)
+	c.Flags(&u.Deleted, &u.Replaced, &u.KeptUp, &u.SeenArriving, &u.MayBeAssigned)
 	rows.Maybe(c, &u.Offsets)
 	c.Instants(&u.Deadline)
 }

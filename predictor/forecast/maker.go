@@ -41,7 +41,7 @@ type Observer interface {
 // share one calculation of the segments' deletion times.
 func (m *Maker) Report(index *readers.Index, now model.Instant, observer Observer) *Report {
 	r := &Report{At: now, UnknownGroups: map[string]Reason{}, Groups: groupOutlooks(index), FormerTopics: index.Groups.FormerTopics()}
-	r.WaitingTopics = index.Groups.WaitingTopics()
+	r.WaitingTopics, r.ExpiredAndLeft = index.Groups.WaitingTopics(), index.ExpiredAndLeft
 	for _, g := range index.WithoutEntries {
 		if reason := whyNoPairs(g); reason != 0 {
 			r.UnknownGroups[g.Name] = reason
@@ -96,6 +96,7 @@ func (fc *forecaster) forecastByBehavior(f *Pair, e *readers.Entry) (held pairst
 		held = holdConclusions(f, e.Pair, fc.index.Polled, fc.Now)
 	}
 	fc.addTopicFields(e, f)
+	fc.addEvidence(e, f)
 	return held
 }
 

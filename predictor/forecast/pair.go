@@ -82,6 +82,9 @@ type Position struct {
 	DeletionLooksLikeExpiry bool
 	// ResetUnproven is set if a tool may have moved a group that never joins to the log start, and it has not advanced since.
 	ResetUnproven bool
+	// IsUnassigned is set if a group that never joins has no offset here, and does not read the partition. A sibling reads it, or
+	// it has got records for a day or a whole retention while a group that is not required committed only elsewhere.
+	IsUnassigned bool
 }
 
 // IsCommitted reports whether the coordinator has the offset.
@@ -121,6 +124,11 @@ type Backlog struct {
 	TombstonesExpire model.Maybe[model.Instant]
 	// OpenTransaction is set if the group is stalled at the last stable offset, so that it waits for a transaction to end.
 	OpenTransaction bool
+	// Markers is the evidence that all unread offsets are transaction markers.
+	Markers Markers
+	// CommitIsNotDue is set if the consumer may be running, and all that it has not committed has just arrived. It is set only
+	// where the group has no commit, or the offsets may be markers.
+	CommitIsNotDue bool
 }
 
 // Pace is how fast and how regularly a group reads a partition. Rates are in offsets per second.

@@ -25,6 +25,9 @@ type Report struct {
 	// WaitingTopics has, by group, the sorted topics on which it has never had an offset, although records were waiting while its
 	// members had the topic.
 	WaitingTopics map[string][]string
+	// ExpiredAndLeft has the groups that have left a topic with unread records, and whose offsets there have since expired. They
+	// have no forecast on it.
+	ExpiredAndLeft map[model.ReaderKey]bool
 	// Remembered has the groups and topics that have no forecasts any longer, because their offsets have gone.
 	Remembered remembered.List
 	// UnknownGroups holds the groups whose partitions cannot be determined.
@@ -218,13 +221,27 @@ type TopicReport struct {
 	Partitions map[model.PartitionKey]logs.Outlook
 }
 
-// Without returns the report without the forecasts of some groups, which is t itself if it has none of those.
-func (t *TopicReport) Without(isLeftOut func(group string) bool) *TopicReport {
-	matches := func(f Pair) bool { return isLeftOut(f.Key.Group) }
+// Without returns the report without some forecasts, which is t itself if it has none of those.
+func (t *TopicReport) Without(isLeftOut func(*Pair) bool) *TopicReport {
+	matches := func(f Pair) bool { return isLeftOut(&f) }
 	if !slices.ContainsFunc(t.Pairs, matches) {
 		return t
 	}
 	return &TopicReport{At: t.At, Pairs: slices.DeleteFunc(slices.Clone(t.Pairs), matches), Partitions: t.Partitions}
+}
+
+// Groups yields the forecasts of one group at a time, with the index in Pairs of the first.
+func (t *TopicReport) Groups() iter.Seq2[int, []Pair] {
+	return func(yield func(int, []Pair) bool) {
+		for from, to := 0, 0; from < len(t.Pairs); from = to {
+			for to < len(t.Pairs) && t.Pairs[to].Key.Group == t.Pairs[from].Key.Group {
+				to++
+			}
+			if !yield(from, t.Pairs[from:to]) {
+				return
+			}
+		}
+	}
 }
 
 // Report returns the forecasts in the form that verdicts are made from.

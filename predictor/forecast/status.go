@@ -56,6 +56,8 @@ type Unconsumed struct {
 	Deleted bool
 	// Replaced is set if a group with another generated ID has taken over.
 	Replaced bool
+	// KeptUp is set with Replaced if the group was keeping up at that time.
+	KeptUp bool
 	// SeenArriving is set if polls saw some of the offsets arrive while the group read the topic, and it has no commit here.
 	SeenArriving bool
 	// MayBeAssigned is set if a group that never joins was not seen to commit elsewhere while these offsets waited. Nothing then

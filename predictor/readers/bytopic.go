@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/internal/expiry"
+	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 	"kafka-retention-exporter/predictor/internal/reset"
 	"kafka-retention-exporter/predictor/logs"
@@ -129,25 +130,36 @@ func (rs *Set) setNeverJoined(entries []Entry) {
 	for i := range entries {
 		e := &entries[i]
 		e.CommitsElsewhere = runs && e.Pair != nil && latest.Sub(e.Pair.LastCommit().MadeBefore()) > reset.MaxCommitInterval
-		e.MayBeAssigned = neverJoined && !e.HasOffset() && !rs.sawRecordsWait(e, latest)
+		if neverJoined && !e.HasOffset() {
+			rs.setPassedOver(e, latest)
+		}
 	}
 }
 
-// sawRecordsWait reports whether polls saw records wait on an entry's partition by the time of the group's last commit elsewhere.
-// Records from before the group appeared do not count.
-func (rs *Set) sawRecordsWait(e *Entry, lastCommit model.Instant) bool {
+// setPassedOver notes whether records have waited on an entry's partition while its group committed elsewhere, and whether they
+// did so for long. lastCommit is the time of the last such commit.
+func (rs *Set) setPassedOver(e *Entry, lastCommit model.Instant) {
+	log := e.Part.State.Log()
+	since, haveWaited := rs.recordsWaitSince(e)
+	e.MayBeAssigned = !haveWaited || since > lastCommit
+	lastArrival, _ := log.HighWatermarks().Rose()
+	longEnough := min(passedOverFor, history.TimeScale(log, rs.snapshot.At))
+	e.IsPassedOver = haveWaited && min(lastArrival, lastCommit).Sub(since) >= longEnough
+}
+
+// recordsWaitSince returns when a poll first saw records on an entry's partition. Records from before the group appeared do not
+// count.
+func (rs *Set) recordsWaitSince(e *Entry) (_ model.Instant, ok bool) {
 	log := e.Part.State.Log()
 	began, _ := rs.groups.Lifetime(e.Group.Name)
 	from, known := logs.EndAt(log, began)
 	if !known {
 		from = log.Start()
 	}
-	firstRead, firstEnd, _ := log.HighWatermarks().First()
-	if model.Offset(firstEnd) > from {
-		return firstRead <= lastCommit
+	if firstRead, firstEnd, _ := log.HighWatermarks().First(); model.Offset(firstEnd) > from {
+		return firstRead, true
 	}
-	seenAt, seen := log.HighWatermarks().Passed(int64(from) + 1)
-	return seen && seenAt <= lastCommit
+	return log.HighWatermarks().Passed(int64(from) + 1)
 }
 
 // RememberExpiry stores in e.Pair when its committed offset expires, if that is within expiryHorizon. A later poll,

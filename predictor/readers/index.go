@@ -17,6 +17,8 @@ type Index struct {
 	Entries []Entry // Entries is ordered by group, topic and partition.
 	// WithoutEntries has the listed groups for which no partition was found.
 	WithoutEntries []*model.Group
+	// ExpiredAndLeft is as in forecast.Report.
+	ExpiredAndLeft map[model.ReaderKey]bool
 	// UsedFor says for how long the groups have been in use, if polls saw them appear.
 	UsedFor map[*model.Group]model.Maybe[model.Millis]
 
@@ -49,6 +51,8 @@ type Entry struct {
 	// ReadBySibling is set if the group has no offset here, and another instance of the same service reads the partition
 	// under its own group ID.
 	ReadBySibling bool
+	// IsPassedOver is set if the group never joins, and has long committed only elsewhere while records arrived here.
+	IsPassedOver bool
 	// MustCommit is set if the group must read the topic and a member has the partition, but the group has no offset at all.
 	MustCommit bool
 	Required   bool // Required is set if the group must read the topic.
@@ -136,12 +140,12 @@ func (rs *Set) NewIndex() *Index {
 // buildIndex gives a group an entry on all partitions of the topics where it has an offset, on its assigned partitions, and on
 // those that partitionsWithoutOffsets lists.
 func (rs *Set) buildIndex() {
-	withoutOffsets := rs.partitionsWithoutOffsets()
+	withoutOffsets, expiredAndLeft := rs.partitionsWithoutOffsets()
 	x, partitions := &rs.index, len(rs.logs.All())
 	clear(x.Entries)
 	*x = Index{
 		Entries: slices.Grow(x.Entries[:0], rs.pairs.count), Groups: rs.groups, Turns: rs.turns, FirstPoll: rs.firstPoll, Polled: rs.snapshot.Started,
-		isCurrent:  true,
+		isCurrent: true, ExpiredAndLeft: expiredAndLeft,
 		firstEntry: slices.Grow(x.firstEntry[:0], partitions)[:partitions],
 		lastGroup:  slices.Grow(x.lastGroup[:0], partitions)[:partitions],
 	}
@@ -212,17 +216,18 @@ func (rs *Set) markMustCommit(g *model.Group, entries []Entry) {
 
 // partitionsWithoutOffsets lists, by group, the partitions that are reported although the group has no committed offset
 // there. There are three cases: an offset that was in use has expired; the group is expected to read from
-// an assumed offset; or the group lost records when the topic was re-created.
-func (rs *Set) partitionsWithoutOffsets() map[string][]*logs.Partition {
+// an assumed offset; or the group lost records when the topic was re-created. expiredAndLeft has the topics that are not reported
+// only because the group has left them.
+func (rs *Set) partitionsWithoutOffsets() (byGroup map[string][]*logs.Partition, expiredAndLeft map[model.ReaderKey]bool) {
 	if !rs.pairs.anyWithoutOffset() {
-		return nil
+		return nil, nil
 	}
-	byGroup := map[string][]*logs.Partition{}
+	byGroup, expiredAndLeft = map[string][]*logs.Partition{}, map[model.ReaderKey]bool{}
 	for key, pair := range rs.pairs.all {
 		offset := pair.Offset()
 		expired := offset.Removed && !offset.Deleted
 		needsReport := expired || pair.AwaitsFirstCommit() || lostWithTopic(pair, rs.snapshot.At)
-		if !needsReport || pair.Retired() || rs.groups.Deleted(key.Group) {
+		if !needsReport || rs.groups.Deleted(key.Group) {
 			continue
 		}
 		part := rs.partitionOf(key, offset.Topic)
@@ -233,10 +238,13 @@ func (rs *Set) partitionsWithoutOffsets() map[string][]*logs.Partition {
 		if offset.Removed && g.Kind == model.KindShare {
 			continue // Share group offsets never expire, so someone removed this one on purpose.
 		}
-		if pairstate.Unsubscribed(&g, key.Topic) && !pair.Required() {
-			continue
+		hasLeft := (pair.Activity().Left || pairstate.Unsubscribed(&g, key.Topic)) && !pair.Required()
+		switch {
+		case hasLeft && expired && pair.OffsetValue() < part.State.Log().End():
+			expiredAndLeft[key.Reader()] = true
+		case !hasLeft && !pair.Retired():
+			byGroup[key.Group] = append(byGroup[key.Group], part)
 		}
-		byGroup[key.Group] = append(byGroup[key.Group], part)
 	}
-	return byGroup
+	return byGroup, expiredAndLeft
 }

@@ -2,8 +2,10 @@ package readers
 
 import (
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 	"kafka-retention-exporter/predictor/internal/replacement"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 // retireReplacedGroups marks the pairs of a stopped group as abandoned if a new group has taken over from it. That
@@ -12,13 +14,31 @@ func (rs *Set) retireReplacedGroups(s *model.Snapshot) {
 	for _, groups := range rs.recentGroupsByPattern(s) {
 		for name, successor := range replacement.Successors(groups) {
 			rs.groups.MarkSuccessor(successor)
+			keptUp := rs.wasKeepingUp(rs.lifetimeOf(rs.groups.Get(name), s))
 			for key := range s.Groups[name].Offsets.All {
 				if pair := rs.pairs.get(model.PairKey{Group: name, PartitionKey: key}); pair != nil {
-					pair.Retire()
+					pair.Retire(keptUp)
 				}
 			}
 		}
 	}
+}
+
+// wasKeepingUp reports whether a stopped group has read, on all its partitions, what had arrived shortly before its end.
+func (rs *Set) wasKeepingUp(g replacement.Group) bool {
+	for key := range g.Offsets.All {
+		part, pair := rs.logs.Get(key), rs.pairs.get(model.PairKey{Group: g.Name, PartitionKey: key})
+		if part == nil || pair == nil {
+			continue
+		}
+		log := part.State.Log()
+		firstRead, _, _ := log.HighWatermarks().First()
+		dueEnd, _ := logs.EndAt(log, model.Known(max(firstRead, g.Active.Add(-lastCommitLag))))
+		if pair.OffsetValue()+threshold.MaxMarkers < dueEnd {
+			return false
+		}
+	}
+	return true
 }
 
 // recentGroupsByPattern returns the groups that were created or have stopped lately, by name pattern. A pattern is a

@@ -97,7 +97,8 @@ func (sg *stoppedGroups) retireSuperseded(g *model.Group, pairs []placedPair) {
 		}
 		if successor, found := successors[p.part.Key.Topic]; found {
 			sg.groups.MarkSuccessor(successor)
-			p.Retire()
+			const keptUp = false // No poll saw it run.
+			p.Retire(keptUp)
 			p.SetLastRead(nil)
 		}
 	}

@@ -41,3 +41,11 @@ const (
 	// than the missing offset.
 	removedEarlierPolls = 6
 )
+
+// lastCommitLag is how old the records may be that a consumer which keeps up has not committed when it stops. It is the default
+// of max.poll.interval.ms.
+const lastCommitLag = model.Millis(5 * 60_000)
+
+// A group that never joins does not read a partition that has got records for passedOverFor, or for a whole retention, while it
+// committed only elsewhere. No consumer that reads its partitions in turns leaves one for a day.
+const passedOverFor = model.Millis(24 * 3_600_000)

@@ -26,6 +26,7 @@ func (t *Topic) Add(partition int32, pair *pairstate.Pair) {
 	t.SeenAt, t.DueAt = max(t.SeenAt, pair.ReadAt()), max(t.DueAt, pair.Expiry())
 	t.ProgressAt = max(t.ProgressAt, pair.Consumer().ProgressAt())
 	t.Outlook = max(t.Outlook, outlookOf(pair))
+	t.KeptUp = t.KeptUp || pair.Activity().KeptUp
 	if step := medianStep(pair); speedOf(step) > speedOf(t.Step) {
 		t.Step = step
 	}
@@ -108,7 +109,7 @@ func savedOf(t *Topic, present model.Topic, o Offset) pairstate.Saved {
 		ID: present.ID, Position: o.Offset, NextTimestamp: o.NextTimestamp, Lost: o.Lost, Skipped: o.Skipped, Counted: o.Counted,
 		SeenReading: new(!isAbandoned), Unfollowed: t.Outlook == OnlyVisited,
 		Activity: pairstate.Activity{
-			Inactive: isAbandoned, Abandoned: isAbandoned, Replaced: t.Outlook == WasReplaced, Left: t.Outlook == HasLeft,
+			Inactive: isAbandoned, Abandoned: isAbandoned, Replaced: t.Outlook == WasReplaced, Left: t.Outlook == HasLeft, KeptUp: t.KeptUp,
 		},
 	}
 	if o.Assumed {

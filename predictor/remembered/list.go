@@ -63,6 +63,8 @@ type Topic struct {
 	Partitions int32         `json:"p"`
 	Why        WhyNoOffsets  `json:"w,omitempty"`
 	Outlook    ReturnOutlook `json:"r,omitempty"`
+	// KeptUp is set if the group was keeping up when another generated ID replaced it.
+	KeptUp bool `json:"u,omitempty"`
 	// OnlyOwnPartitions is set if the group reads only the partitions in Offsets, as a consumer with assign() may.
 	OnlyOwnPartitions bool `json:"a,omitempty"`
 	// SeenAt is when a poll last saw the offsets, and DueAt is the earliest time at which they could expire, or 0.

@@ -22,6 +22,8 @@ type Activity struct {
 	Left bool `json:"l,omitempty"`
 	// Replaced is set with Abandoned if a group with another generated ID has taken over.
 	Replaced bool `json:"r,omitempty"`
+	// KeptUp is set with Replaced if the group was keeping up when it stopped.
+	KeptUp bool `json:"k,omitempty"`
 }
 
 // GroupActivity combines the evidence of all pairs of one group in one poll. Call Add for each pair, and then Apply.

@@ -52,6 +52,7 @@ func (q *Pair) Save(key model.PairKey, now model.Instant) Saved {
 		Replaying:     q.Replaying(),
 		Foreign:       q.rare().origin == foreign,
 		Overshoot:     cloneOf(q.rare().overshoot),
+		MarkerStays:   q.rare().markerStays,
 		Wakes:         q.rare().wakes,
 		Assigned:      q.AssignedWhileCommitting(),
 	}
@@ -150,7 +151,7 @@ func (s *Saved) uncommonState() uncommonState {
 	rare := uncommonState{
 		expires: max(0, s.Expires), restoredAt: max(0, s.Restored), lastRead: cloneOf(s.LastRead), recoveries: cloneOf(s.Recoveries),
 		wait: s.Wait.clone(), resetUnproven: s.ResetUnproven, unfollowed: s.Unfollowed,
-		replaying: s.Replaying, wakes: s.Wakes, assigned: s.Assigned, overshoot: cloneOf(s.Overshoot),
+		replaying: s.Replaying, wakes: s.Wakes, assigned: s.Assigned, overshoot: cloneOf(s.Overshoot), markerStays: s.MarkerStays,
 	}
 	if s.Replaying {
 		rare.replayedFrom = s.Position

@@ -167,6 +167,7 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 		return
 	}
 	q.remainder = q.nextRemainder(poll, moved)
+	q.observeMarkerStay(poll, moved)
 	if offset > poll.Partition.Log().End() {
 		q.editRare().beyondEnd = min(q.rare().beyondEnd+1, beyondEndPolls)
 	} else if q.uncommon != nil {

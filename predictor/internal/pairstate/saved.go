@@ -105,6 +105,8 @@ type Saved struct {
 	Wakes uint8 `json:"wk,omitempty"`
 	// Assigned counts the topic's partitions, from 0 on, that members had while the group committed here and lacked other offsets.
 	Assigned int32 `json:"an,omitempty"`
+	// MarkerStays is set only for a group that never joins.
+	MarkerStays MarkerStays `json:"ms,omitzero"`
 }
 
 // SavedShare is the part of a Saved that only share groups have. For them, Saved.Position is the offset up to

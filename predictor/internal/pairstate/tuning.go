@@ -45,6 +45,10 @@ const (
 	maxRemainder = threshold.MaxRemainder
 	// markerDelay is the longest time from a record to its transaction marker: the default of transaction.timeout.ms.
 	markerDelay = model.Millis(60_000)
+	// A group that never joins is known to stay at markers once it has done so provingStays times, each for shortestMarkerStay.
+	// That is longer than such a consumer usually leaves a record uncommitted.
+	provingStays       = 2
+	shortestMarkerStay = model.Millis(300_000)
 	// markersSettle is the time after a commit by which polls have seen its markers, and whether a pause followed.
 	markersSettle = 3 * markerDelay
 	// A rarely written log counts as idle once it has not grown for idleGaps times its usual time between records.

@@ -1,0 +1,88 @@
+package pairstate
+
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/history"
+	"kafka-retention-exporter/predictor/internal/logstate"
+)
+
+// Markers is the evidence that all unread offsets of a pair are transaction markers. A [Remainder] holds back alerts on less.
+type Markers uint8
+
+// These are the values of Markers.
+const (
+	NoMarkers Markers = iota
+	// PossibleMarkers are one or two offsets that came within a minute of the last record that the group has read.
+	PossibleMarkers
+	// LikelyMarkers are such offsets of a consumer that runs, or that never joins and is known to stay at markers.
+	LikelyMarkers
+	// SeenMarkers are markers or aborted records that a sidecar has read in the leader's files.
+	SeenMarkers
+)
+
+// MarkerStays is what polls have seen a group that never joins do at possible markers. It is saved in the state file.
+type MarkerStays struct {
+	// Count is how often in a row the group has stayed there, and has gone on only when newer records came.
+	Count uint8 `json:"n,omitempty"`
+	// End is the log end during the present stay, or 0.
+	End model.Offset `json:"e,omitempty"`
+}
+
+// Markers returns the evidence for the pair's present offset. hasMember says whether a member has the partition.
+func (q *Pair) Markers(part *logstate.Partition, hasMember bool) Markers {
+	log := part.Log()
+	if !q.HasOffset() || q.offset >= log.End() || !q.canStopBeforeMarkers() {
+		return NoMarkers
+	}
+	endOfRecords, isExact := recordsEnd(part.Leader().Files, log.End())
+	switch {
+	case isExact && q.SlowestOffset(log) >= endOfRecords:
+		return SeenMarkers
+	case isExact || !q.standsAtPossibleMarkers(log):
+		return NoMarkers
+	case hasMember || q.rare().markerStays.Count >= provingStays:
+		return LikelyMarkers
+	}
+	return PossibleMarkers
+}
+
+// standsAtPossibleMarkers reports whether one or two offsets are unread, and nothing shows that they came over a minute after
+// the last record that the group has read.
+func (q *Pair) standsAtPossibleMarkers(log *history.Log) bool {
+	if unread := log.End() - q.SlowestOffset(log); unread < 1 || unread > maxMarkers {
+		return false
+	}
+	ends := log.HighWatermarks()
+	if grewAt, grew := ends.Rose(); grew {
+		lastReadCameBy, sawArrival := ends.Passed(int64(q.offset))
+		if !sawArrival {
+			lastReadCameBy, _, _ = ends.First()
+		}
+		return grewAt.Sub(lastReadCameBy) <= markerDelay+log.Poll()
+	}
+	if q.remainder != nil && q.remainder.NoRecordsBelow < log.End() {
+		return false // An earlier process saw them come later.
+	}
+	newestAtLeast, _ := log.Times().Newest(log.End() - 1)
+	_, lastReadBelow := log.Times().Newest(q.offset - 1)
+	areDated := newestAtLeast.IsKnown() && lastReadBelow.IsKnown()
+	return !areDated || newestAtLeast.Or(0).Sub(lastReadBelow.Or(0)) <= markerDelay
+}
+
+// observeMarkerStay updates the MarkerStays of a group that never joins. moved says whether its offset changed in this poll.
+func (q *Pair) observeMarkerStay(poll *Poll, moved bool) {
+	if poll.Group.HasMembers() || ConsumersLeft(poll.Group) {
+		return
+	}
+	log, stays := poll.Partition.Log(), q.rare().markerStays
+	_, committedAt, _ := q.consumer.OffsetChangesAgo(0)
+	hasStayed := !moved && q.readAt.Sub(committedAt) >= shortestMarkerStay
+	switch {
+	case moved && stays.End != 0 && q.offset > stays.End:
+		q.editRare().markerStays = MarkerStays{Count: min(stays.Count+1, provingStays)}
+	case moved && stays.End != 0: // It went on without a newer record, so it does not stay at markers.
+		q.editRare().markerStays = MarkerStays{}
+	case hasStayed && q.standsAtPossibleMarkers(log):
+		q.editRare().markerStays.End = log.End()
+	}
+}
