@@ -104,27 +104,11 @@ func (q Question) localRejections(s model.Settings) (out []string) {
 	if !s.Tiered {
 		return nil
 	}
-	for _, c := range q.Changes {
-		c.apply(&s)
-	}
-	changes := func(name string) bool {
-		return slices.ContainsFunc(q.Changes, func(c Change) bool { return c.Name == name })
-	}
-	if s.Policy.Compacts() {
+	changed := applyChanges(s, q.Changes)
+	if changed.Policy.Compacts() {
 		out = append(out, "brokers reject compaction on a tiered topic")
 	}
-	if changes("retention.ms") && conflicts(s.RetentionMs, s.LocalRetentionMs, s.RemoteCopyDisabled) {
-		out = append(out, fmt.Sprintf("brokers reject retention.ms=%d while local.retention.ms is %d", s.RetentionMs, s.LocalRetentionMs))
-	}
-	if changes("retention.bytes") && conflicts(s.RetentionBytes, s.LocalRetentionBytes, s.RemoteCopyDisabled) {
-		out = append(out, fmt.Sprintf("brokers reject retention.bytes=%d while local.retention.bytes is %d", s.RetentionBytes, s.LocalRetentionBytes))
-	}
-	return out
-}
-
-// conflicts reports whether a local limit exceeds the total one or, with copying disabled, differs from it.
-func conflicts[T ~int64](total, local T, copyDisabled bool) bool {
-	return local != model.SameAsTotal && local != total && (copyDisabled || total >= 0 && topicconfig.Longest(total, local) == local)
+	return append(out, topicconfig.LocalConflicts(s, topicconfig.LimitsOf(changed))...)
 }
 
 // applyChanges returns the normalized settings after the changes.

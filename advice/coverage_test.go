@@ -23,7 +23,7 @@ func TestPartialCoverageIsReported(t *testing.T) {
 		{"one broker's partitions", sidecar, "1 of 3 partitions"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			whatIf := advice.Blind(c.s, healthy().report(), "t")
+			whatIf := blindSpots(c.s, healthy().report())
 			plan := advice.Plan(c.s, healthy().report(), model.Select("t"), model.Known(1000.0), nil, noon).Unsure
 			for _, unsure := range [][]string{visibility.LeftToOthers(c.s, ""), whatIf, plan} {
 				if got := strings.Join(unsure, "; "); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {

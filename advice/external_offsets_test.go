@@ -1,4 +1,4 @@
-package advice
+package advice_test
 
 import (
 	"slices"
@@ -12,7 +12,7 @@ import (
 func TestSourceWithTheNameOfAGroupMakesResultsUnsure(t *testing.T) {
 	const detail = "external offsets of job are ignored"
 	s := &model.Snapshot{Problems: []model.Problem{{Stage: model.StageOffsets, Class: model.ProblemNameTaken, Cause: "position_name_taken", Detail: detail}}}
-	for command, reasons := range map[string][]string{"check": visibility.Untold(s), "whatif": Blind(s, &forecast.Report{}, "orders")} {
+	for command, reasons := range map[string][]string{"check": visibility.Untold(s), "whatif": blindSpots(s, &forecast.Report{})} {
 		if !slices.Contains(reasons, detail) {
 			t.Errorf("%s: %q does not name the source", command, reasons)
 		}

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/advice/habits"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
@@ -97,6 +98,16 @@ func (c *cluster) broker(id model.BrokerID) model.Broker {
 
 func (c *cluster) report() *forecast.Report {
 	return reporttest.Draft{At: noon, Pairs: c.pairs, Partitions: map[model.PartitionKey]logs.Outlook{c.part.Key: c.outlook}}.Pack()
+}
+
+func (c *cluster) poll() *lowering.Poll {
+	return &lowering.Poll{Snapshot: c.snapshot(), Report: c.report(), Readers: &unread.Requirements{}}
+}
+
+// blindSpots returns what whatif cannot tell about the topic t, whatever the change.
+func blindSpots(s *model.Snapshot, report *forecast.Report) []string {
+	p := &lowering.Poll{Snapshot: s, Report: report, Readers: &unread.Requirements{}}
+	return advice.WhatIf(advice.Question{Topic: "t", Poll: p}, []forecast.Log{hourly()}, noon).Unsure
 }
 
 // findings reviews the cluster with the lags that an exporter has after its first poll.

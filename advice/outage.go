@@ -3,15 +3,16 @@ package advice
 import (
 	"cmp"
 	"fmt"
-	"iter"
 	"maps"
 	"slices"
 
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/advice/visibility"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // OutageQuestion asks which retention each topic needs, so that its readers can stop for some time without a loss.
@@ -19,8 +20,8 @@ type OutageQuestion struct {
 	Outage model.Millis
 	Factor float64 // Factor is that of Question.
 	Topics model.Selection
-	// Pairs yields the forecasts on those topics, ordered by group. Their status says whether the group must read.
-	Pairs iter.Seq[*forecast.Pair]
+	// Poll is the latest one. Its report may be nil.
+	Poll *lowering.Poll
 	// Usage returns how a topic was written and read in the last weeks.
 	Usage func(topic string) readers.Topic
 	// Unsettled says, by topic, why it must not be shortened at present.
@@ -51,14 +52,14 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *forecast.Report, no
 	}
 	out.Unsure = slices.Concat(anyLeftToOthers(s, q.Topics), visibility.Unlisted(s), visibility.IgnoredExternalOffsets(s), unreadableGroups(report))
 	seesAllGroups := len(out.Unsure)+len(s.GroupsUnwatched)+len(s.GroupsHidden) == 0
-	pairs, dirs := pairsByTopic(q.Pairs), logDirsOf(s)
+	dirs := logDirsOf(s)
 	var expiring []string
 	named := map[readers.Standing][]string{}
 	var watched model.Millis
 	for t := range topicsOf(s, report) {
 		var raises overrides
 		if q.Topics.Matches(t.name) {
-			sizing := sizing{OutageQuestion: q, topic: t, known: q.Usage(t.name), pairs: pairs[t.name], seesAllGroups: seesAllGroups}
+			sizing := sizing{OutageQuestion: q, topic: t, known: q.Usage(t.name), forecasts: q.Poll.AsItIs(t.name), seesAllGroups: seesAllGroups}
 			fit := sizing.fit(s)
 			if fit.Fit == TooShort {
 				raises.changes = fit.Needs
@@ -108,9 +109,8 @@ func compareFits(a, b TopicFit) int {
 
 // topicPairs describes the groups that must read a topic.
 type topicPairs struct {
-	groups     []string // These are sorted.
-	hasExpired bool
-	unknown    string // This says why the lag of one is unknown.
+	groups  []string // These are sorted.
+	unknown string   // This says why the lag of one is unknown.
 }
 
 // missingOffset says that a group has unread records on a partition where it has never committed, or returns "". No lag shows
@@ -123,22 +123,23 @@ func missingOffset(f *forecast.Pair) string {
 	return fmt.Sprintf("group %s: it has unread records on %s/%d, and has never committed there", f.Key.Group, f.Key.Topic, f.Key.Partition)
 }
 
-func pairsByTopic(pairs iter.Seq[*forecast.Pair]) map[string]topicPairs {
-	all := map[string]topicPairs{}
-	for f := range pairs {
-		if f.Status.Retired() {
+func pairsOf(forecasts *forecast.TopicReport, n needs) (r topicPairs) {
+	for i := range forecasts.Pairs {
+		f := &forecasts.Pairs[i]
+		if reason := n[f.Key].Reason; !dependsOnOffset(reason) && reason != unread.Uncommitted && reason != unread.Markers {
 			continue
 		}
-		r := all[f.Key.Topic]
 		if last := len(r.groups) - 1; last < 0 || r.groups[last] != f.Key.Group {
 			r.groups = append(r.groups, f.Key.Group)
 		}
-		if f.Position.HasExpired() {
-			r.hasExpired = true
-		} else if r.unknown == "" {
-			r.unknown = cmp.Or(unknownOffset(f), missingOffset(f))
-		}
-		all[f.Key.Topic] = r
+		r.unknown = cmp.Or(r.unknown, unknownOffset(f), missingOffset(f))
 	}
-	return all
+	return r
+}
+
+func unreadableGroups(report *forecast.Report) (out []string) {
+	for _, group := range report.UnreadableGroups() {
+		out = append(out, fmt.Sprintf("group %s: its topics are unknown (%s)", group, report.UnknownGroups[group]))
+	}
+	return out
 }

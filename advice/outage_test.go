@@ -50,10 +50,17 @@ func TestPlanOutage(t *testing.T) {
 
 		"0 enough [] it must be watched for another 10d": func(s *outageScene) { s.usage.Watched = 5 * day },
 		"0 enough [] no reader":                          func(s *outageScene) { s.pairs[0].Status = forecast.StatusAbandoned },
-		"0 enough [] a group's offsets have expired":     func(s *outageScene) { s.pairs[0].Position.Kind = forecast.Expired },
-		"0 enough [] it is tiered":                       func(s *outageScene) { s.configure(func(c *model.Settings) { c.Tiered = true }) },
-		"0 enough [] it is compacted":                    func(s *outageScene) { s.configure(func(c *model.Settings) { c.Policy = model.PolicyCompactDelete }) },
-		"0 enough [] protect has extended it":            func(s *outageScene) { s.question.Restores = map[string][]advice.Change{"t": nil} },
+		"0 enough [] the members of group left read only other topics": func(s *outageScene) {
+			s.pairs = append(s.pairs, forecast.Pair{Key: model.PairKey{Group: "left", PartitionKey: s.part.Key}, Status: forecast.StatusLeft})
+		},
+		"0 enough [] the offsets of group old have expired": func(s *outageScene) {
+			expired := forecast.Pair{Key: model.PairKey{Group: "old", PartitionKey: s.part.Key}}
+			expired.Position.Kind, expired.Backlog.Offsets = forecast.Expired, model.Known[model.Offset](100)
+			s.pairs = append(s.pairs, expired)
+		},
+		"0 enough [] it is tiered":            func(s *outageScene) { s.configure(func(c *model.Settings) { c.Tiered = true }) },
+		"0 enough [] it is compacted":         func(s *outageScene) { s.configure(func(c *model.Settings) { c.Policy = model.PolicyCompactDelete }) },
+		"0 enough [] protect has extended it": func(s *outageScene) { s.question.Restores = map[string][]advice.Change{"t": nil} },
 		"1 too_short [retention.ms=2592000000]": func(s *outageScene) {
 			s.question.Restores = map[string][]advice.Change{"t": {advice.LimitChange("retention.ms", int64(hour))}}
 		},
@@ -68,9 +75,10 @@ func TestPlanOutage(t *testing.T) {
 		s.part.Size = model.ReadAt(model.SizeRead{Bytes: 2500 * mib}, noon)
 		s.limit(30*day, -1)
 		change(s)
-		s.question.Pairs = func(yield func(*forecast.Pair) bool) { yield(&s.pairs[0]) }
 		snapshot := s.snapshot()
 		s.adjust(snapshot)
+		s.question.Poll = s.poll()
+		s.question.Poll.Snapshot = snapshot
 		plan := answers.NewOutagePlan(advice.PlanOutage(s.question, snapshot, s.report(), noon), 3*day, noon.Add(advice.PlanHorizon))
 		topic := plan.Topics[0]
 		if got := fmt.Sprintln(plan.Exit, topic.Fit, topic.Needs, topic.Reason, plan.Verdict()); !strings.Contains(got, want) {

@@ -3,11 +3,13 @@ package advice
 import (
 	"slices"
 
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // Fit says how a topic's retention compares with what its readers need.
@@ -58,6 +60,7 @@ const (
 type sizing struct {
 	OutageQuestion
 	topic         *topic
+	forecasts     *forecast.TopicReport
 	pairs         topicPairs
 	seesAllGroups bool
 
@@ -72,6 +75,7 @@ type sizing struct {
 func (z *sizing) fit(s *model.Snapshot) TopicFit {
 	disk, _ := z.topic.need(s, overrides{})
 	out := TopicFit{Topic: z.topic.name, Disk: disk.Now, Watched: z.known.Watched, LastWritten: z.topic.lastWritten()}
+	z.pairs = pairsOf(z.forecasts, needsOf(z.Poll, z.topic.name, z.forecasts))
 	z.known = z.known.WithGroups(z.pairs.groups)
 	z.readLags(&out)
 	if out.Reason = z.readPartitions(); out.Reason != "" {
@@ -253,8 +257,6 @@ func (z *sizing) whyNoSaving(lower topicconfig.Limits) string {
 		return "protect has extended it"
 	case !z.seesAllGroups:
 		return "some groups or partitions are not watched"
-	case z.pairs.hasExpired:
-		return "a group's offsets have expired"
 	case len(mayLose) > 0:
 		return "group " + mayLose[0].Group + " may lose records"
 	case !z.hasExpectedReader():
@@ -263,6 +265,10 @@ func (z *sizing) whyNoSaving(lower topicconfig.Limits) string {
 		return z.Unsettled[z.topic.name]
 	case z.known.Watched < readers.WatchForHabits:
 		return "it must be watched for another " + human.Duration(topicconfig.RoundAge(readers.WatchForHabits-z.known.Watched))
+	}
+	q := lowering.Question{Asker: lowering.WhatIf, Topic: z.topic.name, Present: z.present, Lower: lower, Forecasts: z.forecasts, Habits: z.known}
+	if clauses := wording.Clauses(lowering.Judge(z.Poll, q).Foremost(), 1); len(clauses) > 0 {
+		return clauses[0]
 	}
 	return ""
 }

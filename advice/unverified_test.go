@@ -13,7 +13,7 @@ func TestUnverifiedBrokersGetNoPrediction(t *testing.T) {
 	c := healthy()
 	c.unverified = "confluent.tier.feature"
 	c.configure(func(s *model.Settings) { s.RetentionMs = 3650 * day }) // most of it in the vendor's remote storage
-	if whatIf := strings.Join(advice.Blind(c.snapshot(), c.report(), "t"), "; "); !strings.Contains(whatIf, "broker 1") || strings.Contains(whatIf, "broker 2") {
+	if whatIf := strings.Join(blindSpots(c.snapshot(), c.report()), "; "); !strings.Contains(whatIf, "broker 1") || strings.Contains(whatIf, "broker 2") {
 		t.Errorf("whatif says %q", whatIf)
 	}
 	if plan := advice.Plan(c.snapshot(), c.report(), model.Select("t"), model.Known(1000.0), nil, noon); len(plan.Unsure) != 1 || len(plan.Topics[0].Partitions) > 0 {

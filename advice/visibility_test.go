@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/advice/visibility"
 	"kafka-retention-exporter/model"
 )
@@ -29,14 +28,14 @@ func TestInvisibleGroupsAndTopicsAreReported(t *testing.T) {
 			s.Brokers = map[model.BrokerID]model.Broker{1: {ID: 1}}
 		}, "no group is visible", "no group is visible"},
 		"no group matches the filters":       {func(s *model.Snapshot) { none(s); s.GroupsSeen = 7 }, "none of 7 groups", "none of 7 groups"},
-		"no topic matches the filters":       {func(s *model.Snapshot) { s.Topics, s.Partitions = nil, model.Partitions{} }, "no topic is watched", ""},
+		"no topic matches the filters":       {func(s *model.Snapshot) { s.Topics, s.Partitions = nil, model.Partitions{} }, "no topic is watched", "the topic is not watched"},
 		"a topic that we may not describe":   {func(s *model.Snapshot) { s.TopicsHidden = []string{"payments"} }, "topic payments is hidden", ""},
 		"a hidden topic that is now visible": {func(s *model.Snapshot) { s.TopicsHidden = []string{"t"} }, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := healthy().snapshot()
 			c.mutate(s)
-			for want, got := range map[string][]string{"check: " + c.check: visibility.Untold(s), "whatif: " + c.whatIf: advice.Blind(s, healthy().report(), "t")} {
+			for want, got := range map[string][]string{"check: " + c.check: visibility.Untold(s), "whatif: " + c.whatIf: blindSpots(s, healthy().report())} {
 				who, want, _ := strings.Cut(want, ": ")
 				if text := strings.Join(got, "; "); (text == "") != (want == "") || !strings.Contains(text, want) {
 					t.Errorf("%s says %q, want %q", who, text, want)

@@ -3,14 +3,15 @@ package advice
 import (
 	"cmp"
 	"fmt"
-	"iter"
 	"slices"
 
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/advice/readers"
-	"kafka-retention-exporter/advice/visibility"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/verdict/objection"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // Question is the input of WhatIf: a topic and the proposed config changes.
@@ -19,13 +20,15 @@ type Question struct {
 	Changes []Change
 	// Factor is the multiple of the largest lag that Outcome.Smallest covers.
 	Factor float64
-	// AcceptLoss has the groups whose unread records the operator gives up.
-	AcceptLoss []string
 	// Seen is the largest lag seen earlier, if any.
 	Seen Lag
 	// Replicas is the replica count of each partition; see ReplicasOf.
 	Replicas map[model.PartitionKey]int
-	// Unsure lists caveats to pass on to the Outcome; see Blind.
+	// Poll is the latest one. It is nil if none has reached a broker.
+	Poll *lowering.Poll
+	// AcceptLoss has the groups whose unread records the operator gives up.
+	AcceptLoss []string
+	// Unsure lists the lookups that have failed.
 	Unsure []string
 	// Release is each broker's Kafka release; see ReleasesOf.
 	Release map[model.BrokerID]model.Release
@@ -43,7 +46,7 @@ type Outcome struct {
 	Topic      string
 	Changes    []Change
 	Partitions []RetentionCheck
-	Losing     []Loss   // sorted by group and partition
+	Losing     []Loss   // sorted by group and partition; a loss of a group that only may read comes with an entry in Unsure
 	Safe       []string // groups with a committed offset and no predicted or possible loss, sorted
 	// Pending are the losses that follow unless a group reads on, but do not count against the change: they
 	// lie beyond WhatIfHorizon, or the consumption rate is unknown and the lag is within the limits.
@@ -96,20 +99,21 @@ func (q Question) inputCaveats(logs []forecast.Log) []string {
 	return slices.Concat(q.rejections(), out, q.Unsure)
 }
 
-// Blind returns the reasons why WhatIf may miss a loss on a topic: parts covered by other
-// exporters, unlisted or unreadable groups, and unverified brokers. UnknownOffsets has the others.
-func Blind(s *model.Snapshot, report *forecast.Report, topic string) []string {
-	return slices.Concat(visibility.LeftToOthers(s, topic), visibility.Unlisted(s), visibility.IgnoredExternalOffsets(s), unverifiedLeaders(s, topic), unreadableGroups(report))
-}
-
-// UnknownOffsets returns a reason for each pair whose committed offset cannot be relied on.
-func UnknownOffsets(pairs iter.Seq[*forecast.Pair]) (out []string) {
-	for f := range pairs {
-		if why := unknownOffset(f); why != "" {
+// unknownOffsets returns a reason for each pair whose committed offset cannot be relied on. It leaves out the pairs that need
+// not read, or whose missing offset has an objection of its own.
+func unknownOffsets(forecasts *forecast.TopicReport, n needs) (out []string) {
+	for i := range forecasts.Pairs {
+		f := &forecasts.Pairs[i]
+		if why := unknownOffset(f); why != "" && dependsOnOffset(n[f.Key].Reason) {
 			out = append(out, why)
 		}
 	}
 	return out
+}
+
+// dependsOnOffset reports whether the answer about a pair needs its committed offset.
+func dependsOnOffset(reason unread.Reason) bool {
+	return reason == unread.InUse || reason == unread.Visitor || reason == unread.MayBeMarkers
 }
 
 // unknownOffset says why a pair's committed offset cannot be relied on, or returns "".
@@ -124,28 +128,6 @@ func unknownOffset(f *forecast.Pair) string {
 	return ""
 }
 
-func unreadableGroups(report *forecast.Report) (out []string) {
-	for _, group := range report.UnreadableGroups() {
-		out = append(out, fmt.Sprintf("group %s: its topics are unknown (%s)", group, report.UnknownGroups[group]))
-	}
-	return out
-}
-
-// unverifiedLeaders returns a caveat for each leader of a topic that may not follow Apache Kafka's
-// retention rules.
-func unverifiedLeaders(s *model.Snapshot, topic string) (out []string) {
-	const nominalNote = "; records count as deleted as soon as they exceed a limit"
-	for key, p := range s.Partitions.All {
-		if evidence := s.Brokers[p.Leader].Unverified; key.Topic == topic && evidence != "" {
-			out = append(out, fmt.Sprintf("broker %d: its retention is not known to follow the rules of Apache Kafka (%s)"+nominalNote, p.Leader, evidence))
-		} else if set, _ := s.Topics[topic].Settings[p.Leader].Get(); key.Topic == topic && set.Nominal {
-			out = append(out, "topic "+topic+": its retention is not known to follow the rules of Apache Kafka"+nominalNote)
-		}
-	}
-	slices.Sort(out)
-	return slices.Compact(out)
-}
-
 // Loss is what one group would lose on one partition.
 type Loss struct {
 	Group    string
@@ -154,7 +136,7 @@ type Loss struct {
 	Bytes    model.Bytes
 	// UpTo is the largest timestamp deleted.
 	UpTo         model.Maybe[model.Instant]
-	Status       forecast.Status
+	Reason       unread.Reason // Reason is unread.InUse unless the group only may read the records.
 	Cause        LossCause
 	At           model.Maybe[model.Instant] // time of the deletion; unknown for compaction
 	BytesUnknown bool
@@ -183,45 +165,72 @@ func WhatIf(q Question, logs []forecast.Log, now model.Instant) Outcome {
 		return out
 	}
 	if len(logs) == 0 {
-		out.Unsure = append(out.Unsure, "no such topic is known, or its offsets or config could not be read")
+		out.Unsure = slices.Concat([]string{"no such topic is known, or its offsets or config could not be read"}, q.inputCaveats(nil))
+		return out
 	}
-	groups := map[string]bool{}
-	out.Unsure = append(out.Unsure, q.inputCaveats(logs)...)
+	forecasts := q.Poll.AsItIs(q.Topic)
+	needs := needsOf(q.Poll, q.Topic, forecasts)
+	out.Unsure = slices.Concat(q.inputCaveats(logs), unknownOffsets(forecasts, needs))
+	isUnsafe := map[string]bool{}
 	var changed []changedLog
 	for _, l := range logs {
-		l.Readers = slices.DeleteFunc(slices.Clone(l.Readers), q.leavesOut)
-		check := q.nextCheck(l, now)
-		out.Partitions = append(out.Partitions, check)
-		proposed := changedLog{l, applyChanges(l.Settings, q.Changes), check, now}
+		counted, others := needs.divide(l, q.AcceptLoss)
+		l.Readers = counted
+		proposed := changedLog{l, applyChanges(l.Settings, q.Changes), q.nextCheck(l, now), now}
 		changed = append(changed, proposed)
-		out.Unsure = append(out.Unsure, proposed.caveats()...)
-		for _, r := range l.Readers {
-			safe := proposed.evaluate(r, &out)
-			groups[r.Group] = groups[r.Group] || !safe
-		}
+		out.addLog(proposed, others, isUnsafe)
 	}
 	topic := q.readersOf(changed)
-	out.addJudgement(topic, changed, groups)
-	out.Empties = empties(changed)
-	if len(groups) == 0 && !q.Consumed && slices.ContainsFunc(changed, changedLog.keepsLess) {
-		effect := "keeps fewer records"
-		if out.Empties {
-			effect = "empties the topic"
+	question := loweringOf(q.Topic, changed, topic, forecasts)
+	for i := range out.Losing {
+		l := &out.Losing[i]
+		if l.Reason = needs.reasonOf(*l); l.Reason == unread.InUse {
+			question.Found.Add(objection.Loses, l.Group)
 		}
-		out.Unsure = append(out.Unsure, "topic "+q.Topic+": no consumer is known, and the change "+effect)
 	}
-	for name, loses := range groups {
-		if !loses {
+	question.Remarks = out.addHabits(topic, changed, question.Lower, isUnsafe)
+	out.Empties = empties(changed)
+	if len(isUnsafe) == 0 && !q.Consumed && slices.ContainsFunc(changed, changedLog.keepsLess) {
+		out.addNoConsumer()
+	}
+	for name, loses := range isUnsafe {
+		if !loses && !slices.Contains(q.AcceptLoss, name) {
 			out.Safe = append(out.Safe, name)
 		}
 	}
 	slices.Sort(out.Safe)
+	question.Found.AddDetails(objection.Unseen, out.Unsure...)
+	out.Unsure = nil
+	out.decide(lowering.Judge(q.Poll, question), q.AcceptLoss)
 	slices.SortFunc(out.Losing, func(a, b Loss) int {
 		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Key.Partition, b.Key.Partition))
 	})
-	out.Smallest = q.smallest(topic, changed)
+	out.Smallest = q.smallest(question, changed)
 	out.Notes = append(out.Notes, q.assumptions(changed, out.Safe)...)
 	return out
+}
+
+// addLog adds what a change deletes of one log, and marks the groups that are not safe there. others are the readers that the log
+// leaves out. Only their losses count, and not what is unknown of them.
+func (out *Outcome) addLog(l changedLog, others []forecast.GroupOnLog, isUnsafe map[string]bool) {
+	out.Partitions = append(out.Partitions, l.next)
+	out.Unsure = append(out.Unsure, l.caveats()...)
+	for _, r := range l.Readers {
+		isUnsafe[r.Group] = !l.evaluate(r, out) || isUnsafe[r.Group]
+	}
+	var ofOthers Outcome
+	for _, r := range others {
+		isUnsafe[r.Group] = !l.evaluate(r, &ofOthers) || isUnsafe[r.Group]
+	}
+	out.Losing = append(out.Losing, ofOthers.Losing...)
+}
+
+func (out *Outcome) addNoConsumer() {
+	effect := "keeps fewer records"
+	if out.Empties {
+		effect = "empties the topic"
+	}
+	out.Unsure = append(out.Unsure, "topic "+out.Topic+": no consumer is known, and the change "+effect)
 }
 
 // minUsefulAge is the retention.ms below which a topic counts as empty. Such a value was usually meant

@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // readersOf returns the topic's readers. The logs have the newest word on who falls behind. A backlog is left out if its
@@ -35,27 +36,17 @@ func (q Question) readersOf(logs []changedLog) readers.Topic {
 	return t
 }
 
-func (q Question) leavesOut(r forecast.GroupOnLog) bool {
-	return q.Usage.Reader(r.Group).Standing.IsLeftOut()
-}
-
-// addJudgement adds what the judgement of the proposed limits says, and marks the groups that are unsafe.
-func (out *Outcome) addJudgement(t readers.Topic, logs []changedLog, unsafe map[string]bool) {
-	if len(logs) == 0 {
-		return
-	}
+// addHabits adds the losses and notes that follow from the groups' past, and marks the groups that are unsafe. It returns the
+// remarks that speak against the limits.
+func (out *Outcome) addHabits(t readers.Topic, logs []changedLog, limits topicconfig.Limits, unsafe map[string]bool) (against readers.Judgement) {
 	first := logs[0]
-	limits := activeLimits(first.proposed)
-	for _, l := range logs {
-		limits = limits.Shortest(activeLimits(l.proposed))
-	}
 	question := readers.Outage(0)
 	if slices.ContainsFunc(logs, changedLog.keepsLess) {
 		question = readers.Cut()
 	}
 	losing := map[string]bool{}
 	for _, l := range out.Losing {
-		losing[l.Group] = true
+		losing[l.Group] = losing[l.Group] || l.Reason == unread.InUse
 	}
 	for _, remark := range t.Judge(limits, question) {
 		if remark.LeavesDoubt() {
@@ -66,14 +57,15 @@ func (out *Outcome) addJudgement(t readers.Topic, logs []changedLog, unsafe map[
 		case remark.Outcome == readers.MayLose && hasLoss:
 			continue
 		case remark.Outcome == readers.MayLose && question == readers.Cut():
-			out.Unsure = append(out.Unsure, remark.String())
+			against = append(against, remark)
 			continue
 		case remark.Outcome == readers.Loses && !hasLoss:
 			out.Losing = append(out.Losing, Loss{Group: remark.Group, Key: first.Key, From: first.Marks.End, To: first.Marks.End, Cause: CauseHabit, BytesUnknown: true})
-			losing[remark.Group] = true
+			against, losing[remark.Group] = append(against, remark), true
 		}
 		out.Notes = append(out.Notes, remark.String())
 	}
+	return against
 }
 
 // activeLimits returns the limits that delete records under some settings. Any other is unlimited.

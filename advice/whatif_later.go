@@ -73,7 +73,7 @@ func (l changedLog) evaluate(r forecast.GroupOnLog, out *Outcome) (safe bool) {
 // with Describe ACLs, so these are all of them, unless the group reads them before their segment rolls.
 func (l changedLog) compactionLoss(r forecast.GroupOnLog) (Loss, bool) {
 	active := len(l.Segments) - 1
-	if !l.proposed.Policy.Compacts() || l.Settings.Policy.Compacts() || r.KeepsUp && r.Position >= l.Segments[active].Base {
+	if !l.switchesCompactionOn() || r.KeepsUp && r.Position >= l.Segments[active].Base {
 		return Loss{}, false
 	}
 	return l.lossThrough(r, active, CauseCompaction), true
@@ -110,8 +110,10 @@ func (l changedLog) tightened() bool {
 }
 
 // keepsLess reports whether the changes tighten a limit or switch compaction on.
-func (l changedLog) keepsLess() bool {
-	return l.tightened() || l.proposed.Policy.Compacts() && !l.Settings.Policy.Compacts()
+func (l changedLog) keepsLess() bool { return l.tightened() || l.switchesCompactionOn() }
+
+func (l changedLog) switchesCompactionOn() bool {
+	return l.proposed.Policy.Compacts() && !l.Settings.Policy.Compacts()
 }
 
 // laterLoss finds the first segment that is due before the group has read it. An unknown
@@ -141,7 +143,7 @@ func (l changedLog) laterLoss(r forecast.GroupOnLog) (Loss, bool) {
 func (l changedLog) lossThrough(r forecast.GroupOnLog, i int, cause LossCause) Loss {
 	deleted := l.Segments[:i+1]
 	return Loss{
-		Group: r.Group, Status: r.Status, Key: l.Key, From: max(r.Position, l.Marks.Start), To: model.Upper(l.Segments, i, l.Marks.End),
+		Group: r.Group, Key: l.Key, From: max(r.Position, l.Marks.Start), To: model.Upper(l.Segments, i, l.Marks.End),
 		Bytes: max(0, model.TotalSize(deleted)-r.Before), BytesUnknown: !l.Sized, UpTo: newestOf(deleted), Cause: cause,
 	}
 }

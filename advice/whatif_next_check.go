@@ -79,7 +79,7 @@ func lossOf(r forecast.GroupOnLog, l forecast.Log, p RetentionCheck) (Loss, bool
 		return Loss{}, false
 	}
 	return Loss{
-		Group: r.Group, Status: r.Status, Key: l.Key, From: from, To: p.Furthest, Bytes: max(0, p.maxBytes-r.Before), UpTo: p.UpTo,
+		Group: r.Group, Key: l.Key, From: from, To: p.Furthest, Bytes: max(0, p.maxBytes-r.Before), UpTo: p.UpTo,
 		At: model.Known(p.At), BytesUnknown: p.BytesUnknown,
 	}, true
 }

@@ -2,7 +2,9 @@ package advice
 
 import (
 	"math"
+	"slices"
 
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -13,8 +15,9 @@ import (
 // smallest returns the retention that covers Factor times the largest lag, current or past. In
 // bytes, that is Factor times the larger of the lag in bytes and the bytes produced during the lag
 // in time. It is no less than WhatIf accepts.
-func (q Question) smallest(t readers.Topic, logs []changedLog) Smallest {
-	out := Smallest{Lag: q.Seen}
+func (q Question) smallest(question lowering.Question, logs []changedLog) Smallest {
+	out, t := Smallest{Lag: q.Seen}, question.Habits
+	present := topicconfig.LimitsOf(logs[0].Settings)
 	var least lowerBounds
 	for _, l := range logs {
 		least.add(lowerBound{limits: localLimits(l.Settings), why: localLimit})
@@ -29,7 +32,7 @@ func (q Question) smallest(t readers.Topic, logs []changedLog) Smallest {
 		}
 	}
 	for _, r := range t.Readers {
-		if r.Standing.IsLeftOut() || len(logs) == 0 {
+		if r.Standing.IsLeftOut() || slices.Contains(q.AcceptLoss, r.Group) {
 			continue
 		}
 		if r.Time.Usual > out.Lag.Time {
@@ -37,12 +40,14 @@ func (q Question) smallest(t readers.Topic, logs []changedLog) Smallest {
 		}
 		least.add(lowerBound{limits: t.Needs(t.AtBusiest(r.Largest()), 0), why: earlierLag, group: r.Group})
 		if r.Standing != readers.Reads {
-			least.add(lowerBound{limits: topicconfig.LimitsOf(logs[0].Settings), why: doesNotReadOn, group: r.Group})
+			least.add(lowerBound{limits: present, why: doesNotReadOn, group: r.Group})
 		}
 	}
 	multiple := topicconfig.Limits{Age: times(q.Factor, out.Lag.Time), Size: times(q.Factor, max(out.Lag.Bytes, t.MostWritten(out.Lag.Time)))}
-	if len(logs) > 0 {
-		least.add(unprovenLimits(t, multiple.Longest(least.limits()), topicconfig.LimitsOf(logs[0].Settings)))
+	least.add(unprovenLimits(t, multiple.Longest(least.limits()), present))
+	question.Present = activeLimits(logs[0].Settings)
+	if group := groupAgainst(q.Poll, question, multiple.Longest(least.limits()), q.AcceptLoss); group != "" {
+		least.add(lowerBound{limits: present, why: doesNotReadOn, group: group})
 	}
 	smallest := multiple.Longest(least.limits())
 	if out.Lag.Time > 0 {

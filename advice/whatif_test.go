@@ -33,7 +33,7 @@ func reader(group string, committed model.Offset, lag model.Millis) forecast.Gro
 
 func propose(t *testing.T, changes ...string) advice.Question {
 	t.Helper()
-	q := advice.Question{Topic: "t", Factor: 2, Replicas: map[model.PartitionKey]int{{Topic: "t"}: 3}}
+	q := advice.Question{Topic: "t", Factor: 2, Replicas: map[model.PartitionKey]int{{Topic: "t"}: 3}, Poll: healthy().poll()}
 	for _, text := range changes {
 		c, err := advice.ParseChange(text)
 		if err != nil {

@@ -103,6 +103,26 @@ func TestTheDigestOnlyCountsSeveralRaises(t *testing.T) {
 		"Going back is safe for 39 of these 150 topics. The status page lists them, with the commands.\nhttp://exporter/#restore\nRunbook: http://exporter/Raised")
 }
 
+func TestTheDigestSaysWhatRaisesWaitFor(t *testing.T) {
+	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
+	t.Parallel()
+	box := newMailbox(t)
+	am := startAlertmanager(t, box.port())
+	const description = "Topic t. A rollback is not safe: group billing would lose records."
+	for i := range 30 {
+		am.alerts = append(am.alerts, map[string]any{
+			"labels": map[string]string{"alertname": "KafkaRetentionRaised", "severity": "info", "reason": "unsafe", "topic": fmt.Sprint("t", i)},
+			"annotations": map[string]string{
+				"summary": "It was raised.", "description": description, "link": "http://exporter/#restore", "runbook_url": "http://exporter/Raised",
+			},
+		})
+	}
+	am.postAll()
+	wantMessage(t, decodeNotification(t, box.await(t, "/digest", "")), "30 topics have a raised retention",
+		"The retention of 30 topics is raised. They wait until no group may need the older records. The status page says what stands in the way of each.\n"+
+			"For example: "+description+"\nhttp://exporter/#restore\nRunbook: http://exporter/Raised")
+}
+
 func TestTheDigestLeavesOutTheGroupsThatPage(t *testing.T) {
 	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
 	t.Parallel()

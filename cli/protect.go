@@ -11,7 +11,7 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
-	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/cli/command"
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/exporter"
@@ -87,7 +87,7 @@ func printDefaultRestores(stdout io.Writer, rules *policy.Policy) {
 
 // withController polls the cluster as check does, and calls use with a controller that runs no steps. With
 // --config.check it only validates.
-func (s *settings) withController(ctx context.Context, env login.Lookup, stdout, stderr io.Writer, use func(context.Context, *protect.Controller, raised.Poll) error) error {
+func (s *settings) withController(ctx context.Context, env login.Lookup, stdout, stderr io.Writer, use func(context.Context, *protect.Controller, lowering.Poll) error) error {
 	rules, err := s.protect.readPolicy()
 	if err != nil {
 		return err

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io"
 
-	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/protect"
@@ -24,7 +24,7 @@ func runRelease(ctx context.Context, s *settings, env login.Lookup, stdout, stde
 		s.topics, s.groups = filter{}, filter{}
 		fmt.Fprintf(stderr, "%s: note: the topic and group filters do not apply, because a restore affects all groups\n", program)
 	}
-	err = s.withController(ctx, env, stdout, stderr, func(ctx context.Context, c *protect.Controller, poll raised.Poll) error {
+	err = s.withController(ctx, env, stdout, stderr, func(ctx context.Context, c *protect.Controller, poll lowering.Poll) error {
 		outcomes, err := c.Release(ctx, poll, request.topic, request.force)
 		if err != nil {
 			return fmt.Errorf("cannot use the state topic: %w", err)

@@ -4,7 +4,7 @@ import (
 	"context"
 	"io"
 
-	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/query"
@@ -14,7 +14,7 @@ import (
 
 // runStatus prints the extensions and problems, and returns the exit code.
 func runStatus(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io.Writer) (exit int, err error) {
-	err = s.withController(ctx, env, stdout, stderr, func(ctx context.Context, c *protect.Controller, poll raised.Poll) error {
+	err = s.withController(ctx, env, stdout, stderr, func(ctx context.Context, c *protect.Controller, poll lowering.Poll) error {
 		out := query.NewProtectStatus(c.Inspect(ctx, poll))
 		if exit = out.Exit; s.query.output == "json" {
 			return printJSON(stdout, out)

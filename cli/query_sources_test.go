@@ -30,7 +30,7 @@ func TestQueriesNameSourcesWithoutCurrentOffsets(t *testing.T) {
 			"list: read positions: the source has no offsets", "map: read positions: the source has no offsets",
 			"table: read positions: the source has no offsets", "old: the offsets are dated 2020-01-01", "old on orders: stale",
 		}},
-		{[]string{"whatif", "--topic=orders", "--set=retention.ms=999d"}, []string{"group list:", "group map:", "group table:", "group old:"}},
+		{[]string{"whatif", "--topic=orders", "--set=retention.ms=999d"}, []string{"the offsets of groups list, map, table cannot be read (unreadable)", "group old:"}},
 	} {
 		exit, out, errOut := runCLI(t, append(c.args, flags...)...)
 		for _, text := range c.want {

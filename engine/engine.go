@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/engine/history"
 	"kafka-retention-exporter/model"
@@ -88,7 +89,7 @@ type Input struct {
 	// Searches are the timestamp lookups to make. If the list is empty, Step uses [Engine.SearchesForPoll].
 	Searches []Search
 	// Protect, if set, lets a [protect.Controller] raise or restore retentions for this poll, and returns its status.
-	Protect func(raised.Poll) *protect.Status
+	Protect func(lowering.Poll) *protect.Status
 }
 
 // Step processes one poll, and publishes and returns the new result. If ctx ends during the timestamp lookups, Step
@@ -135,21 +136,25 @@ func (e *Engine) Last() *Result { return e.last.Load() }
 
 // LastPoll returns the snapshot and forecasts of the latest result, as input for "protect status" and "protect release".
 // The poll's Report is nil if no poll has reached a broker.
-func (e *Engine) LastPoll() raised.Poll {
+func (e *Engine) LastPoll() lowering.Poll {
 	unpublished := *e.Last()
 	return e.pollOf(&unpublished)
 }
 
-// pollOf returns r in the form that the packages protect and rollback use. The poll's Reviser can repeat the forecasts
+// pollOf returns r in the form that the packages protect and raised use. The poll's Reviser can repeat the forecasts
 // and then overwrites r.Report, so r must not yet be shared with other goroutines.
-func (e *Engine) pollOf(r *Result) raised.Poll {
-	return raised.Poll{
-		Snapshot: r.Snapshot, Report: r.Report, Predictor: e.predictor, Interval: e.config.Interval,
-		Readers: new(r.Readers()), Reviser: reviser{e, r},
-	}
+func (e *Engine) pollOf(r *Result) lowering.Poll {
+	p := r.Poll()
+	p.Predictor, p.Interval, p.Reviser = e.predictor, e.config.Interval, reviser{e, r}
+	return *p
 }
 
-// reviser implements [raised.Reviser]: it repeats the forecasts of a poll, and stores them in a result that is not
+// Poll returns r for a query, which can make no other forecasts than those of r.Report.
+func (r *Result) Poll() *lowering.Poll {
+	return &lowering.Poll{Snapshot: r.Snapshot, Report: r.Report, Interval: r.Interval, Readers: new(r.Readers()), Verdicts: r.Verdicts}
+}
+
+// reviser implements [lowering.Reviser]: it repeats the forecasts of a poll, and stores them in a result that is not
 // yet shared with other goroutines.
 type reviser struct {
 	engine *Engine
@@ -158,7 +163,7 @@ type reviser struct {
 
 // Revise forecasts the same poll again, given which groups must read which topics. It stores the new report in the
 // result and returns it.
-func (v reviser) Revise(known raised.Requirements) *forecast.Report {
+func (v reviser) Revise(known lowering.Requirements) *forecast.Report {
 	v.engine.predictor.Revise(v.engine.rules(known.Readers, known.Offsets), known.Skips)
 	v.result.Report = v.engine.predictor.Report(v.result.Report.At)
 	return v.result.Report
@@ -186,7 +191,7 @@ func (e *Engine) ResultUnder(settings alertconfig.Settings) *Result {
 	r.Settings = settings
 	if r.Report != nil {
 		// The settings say which groups must read which topics, so forecast again. This replaces r.Report.
-		reviser{e, r}.Revise(raised.Requirements{Readers: r.Readers()})
+		reviser{e, r}.Revise(lowering.Requirements{Readers: r.Readers()})
 		new(Engine).makeVerdicts(r) // Use an empty engine, so that the alerts of earlier polls have no effect.
 		r.addFindings()
 	}
@@ -212,7 +217,7 @@ func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {
 
 // protect runs one step of the protect controller, if there is one, and stores its status in r. It must run before
 // makeVerdicts, which needs that status to judge an extended topic by its original retention.
-func (e *Engine) protect(r *Result, step func(raised.Poll) *protect.Status) {
+func (e *Engine) protect(r *Result, step func(lowering.Poll) *protect.Status) {
 	if step != nil {
 		r.Protection = step(e.pollOf(r))
 	}
@@ -241,7 +246,7 @@ func (e *Engine) followRaises(r *Result) {
 		in.Extended = r.Protection.Originals()
 		in.ExtendedUnknown = !r.Protection.StateKnown
 	}
-	r.Raises, r.SaveNow = e.raises.Update(&in)
+	r.Raises, r.KeptRaises, r.SaveNow = e.raises.Update(&in)
 }
 
 // addFindings sets r.Findings, the advice on topic configs, and r.Volumes, the forecasts of broker disk usage. r's

@@ -61,6 +61,8 @@ type Result struct {
 	Incidents verdict.Incidents
 	// Raises lists the retentions that people have raised while a group was at risk, sorted by topic.
 	Raises []raised.Raise
+	// KeptRaises lists those whose notice has ended. Only the command rollback knows them.
+	KeptRaises []raised.Raise
 	// Undone lists the raises that were lowered again although a group needs them, sorted by topic.
 	Undone []raised.Undone
 	// rebalancingSince has, for each group that the last poll found in a rebalance, since when every poll has.

@@ -16,7 +16,7 @@ type State struct {
 	// History is in the format of the package history.
 	History   []json.RawMessage
 	Predictor predictor.Saved
-	// Verdicts, Raises and Habits are in the formats of the packages verdict, rollback and habits.
+	// Verdicts, Raises and Habits are in the formats of the packages verdict, raised and habits.
 	Verdicts, Raises, Habits []json.RawMessage
 	// Incidents are in the format of the package verdict.
 	Incidents []json.RawMessage

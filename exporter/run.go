@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/protect"
@@ -83,11 +83,11 @@ func (r *Runtime) poll(parent context.Context, mayRepeat bool) {
 }
 
 // protectStep returns nil unless the command is protect. The step has its own time limit, apart from the poll's.
-func (r *Runtime) protectStep(ctx context.Context) func(raised.Poll) *protect.Status {
+func (r *Runtime) protectStep(ctx context.Context) func(lowering.Poll) *protect.Status {
 	if r.controller == nil {
 		return nil
 	}
-	return func(p raised.Poll) *protect.Status {
+	return func(p lowering.Poll) *protect.Status {
 		r.markProgress()
 		return r.controller.Step(ctx, p)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/prometheus/common/expfmt"
 
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/engine/view"
@@ -36,7 +37,7 @@ func protectedView(t *testing.T, status *protect.Status, age model.Millis) *view
 		t.Fatal(err)
 	}
 	snap := exportertest.VariedCluster(polledAt)
-	in := engine.Input{Snapshot: snap, Settings: settings, Protect: func(raised.Poll) *protect.Status { return status }}
+	in := engine.Input{Snapshot: snap, Settings: settings, Protect: func(lowering.Poll) *protect.Status { return status }}
 	state := view.NewState(1).After(exportertest.Result(in, exportertest.VariedReport(snap, polledAt)), nil)
 	return new(view.Cache).At(state, view.Freshness{Now: polledAt.Add(age), MaxAge: minute})
 }

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -94,7 +94,7 @@ func (c *Controller) otherIsActive() bool { return c.journal.heldByOther(c.Insta
 
 // Step decides on each topic, makes the changes if this instance may write, and returns the status. Call it once after
 // each poll that reached a broker.
-func (c *Controller) Step(ctx context.Context, p raised.Poll) *Status {
+func (c *Controller) Step(ctx context.Context, p lowering.Poll) *Status {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	access := readWrite
@@ -119,7 +119,7 @@ func (c *Controller) Step(ctx context.Context, p raised.Poll) *Status {
 }
 
 // Inspect decides on each topic as Step does, and returns the status, but writes nothing.
-func (c *Controller) Inspect(ctx context.Context, p raised.Poll) *Status {
+func (c *Controller) Inspect(ctx context.Context, p lowering.Poll) *Status {
 	s := c.begin(ctx, p, nil, readOnly)
 	s.checkACLs(ctx)
 	return s.finish()
@@ -149,7 +149,7 @@ func (c *Controller) ForgetCluster() {
 
 // begin loads the state topic, and returns a step that has made its decisions but has written nothing. release is nil
 // unless the user has run the command "protect release", which restores the original retention on request.
-func (c *Controller) begin(ctx context.Context, p raised.Poll, release *ReleaseRequest, access access) *step {
+func (c *Controller) begin(ctx context.Context, p lowering.Poll, release *ReleaseRequest, access access) *step {
 	c.journal.snapshot = p.Snapshot
 	c.journal.load(ctx, c.Store, c.Instance, c.now)
 	s := &step{Controller: c, access: access}
@@ -204,7 +204,7 @@ func (s *step) tellPredictor(stored savedOffsets) {
 	if s.predictorOffsets != nil && !stored.hasNewerThan(s.predictorOffsets) {
 		return
 	}
-	s.in.Report = s.in.Reviser.Revise(raised.Requirements{
+	s.in.Report = s.in.Reviser.Revise(lowering.Requirements{
 		Readers: *s.in.Readers,
 		Offsets: stored.lastOffsets(s.in.Snapshot.At),
 		Skips:   s.in.State.skips(),

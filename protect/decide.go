@@ -4,16 +4,19 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/advice/lowering"
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/objection"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // Input is all that a decision depends on.
 type Input struct {
-	raised.Poll
+	lowering.Poll
 	Now    model.Instant
 	Policy *policy.Policy
 	State  State
@@ -93,14 +96,21 @@ type Decision struct {
 	Problems     []Problem
 	Extension    verdict.Extension
 	Observations Observations
-	// Safety says whether going back to the original retention would lose records. It applies only while the retention
-	// is raised.
-	Safety raised.Safety
+	// Objections has what speaks against the original retention. It applies only while the retention is raised.
+	Objections objection.List
 
 	// obstacle is why the topic's retention cannot be changed as its groups need. Its Reason is empty if it can be.
 	obstacle Problem
 	// groupsInNeed are the groups that could lose records soon unless the retention is raised.
 	groupsInNeed []string
+}
+
+// namesShown is the most groups or objections that one message lists.
+const namesShown = 3
+
+// whyUnsafe says why the original retention may lose records, in a clause that can follow "because", or returns "".
+func (d *Decision) whyUnsafe() string {
+	return human.Escape(human.List(wording.Clauses(d.Objections.Foremost(), namesShown), namesShown))
 }
 
 // topicsToRead returns the sorted names of the topics whose config must be read: those with a Record in the state

@@ -1,36 +1,20 @@
 package protect
 
 import (
-	"iter"
 	"slices"
 	"strings"
 
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/objection"
 	"kafka-retention-exporter/verdict/unread"
 )
 
 // A group counts as recovered once its lag takes up less than recoveredBelowShare of the topic's original retention.
 const recoveredBelowShare = 0.25
-
-// byGroup iterates over a report that is sorted by group. For each group, it yields the index in r.Pairs of the group's
-// first forecast, and all the group's forecasts.
-func byGroup(r *forecast.TopicReport) iter.Seq2[int, []forecast.Pair] {
-	return func(yield func(int, []forecast.Pair) bool) {
-		for from := 0; from < len(r.Pairs); {
-			to := from
-			for to < len(r.Pairs) && r.Pairs[to].Key.Group == r.Pairs[from].Key.Group {
-				to++
-			}
-			if !yield(from, r.Pairs[from:to]) {
-				return
-			}
-			from = to
-		}
-	}
-}
 
 // pairsOf returns one group's forecasts from a report that is sorted by group.
 func pairsOf(r *forecast.TopicReport, group string) []forecast.Pair {
@@ -46,12 +30,11 @@ func pairsOf(r *forecast.TopicReport, group string) []forecast.Pair {
 
 // assessGroups finds the groups that need a higher retention, and updates the groups in the topic's Record. If the
 // retention is raised already, it also updates when that raise ends, and judges whether going back to the original
-// retention would be safe. safety.Unknown collects the reasons why a loss cannot be ruled out.
+// retention would be safe.
 func (t *topic) assessGroups() {
 	t.out.Observations = t.in.Observations[t.name]
-	safety := &t.out.Safety
 	if !t.hasCurrentForecast() {
-		safety.Unknown = []string{"the topic has no current forecast"}
+		t.out.Objections.AddDetails(objection.Unseen, "the topic has no current forecast")
 		return
 	}
 	afterRestore := t.reportUnder(t.restoredLimits)
@@ -59,7 +42,7 @@ func (t *topic) assessGroups() {
 	for i := range record.Groups {
 		t.updateSuspension(&record.Groups[i])
 	}
-	for firstIndex, pairs := range byGroup(afterRestore) {
+	for firstIndex, pairs := range afterRestore.Groups() {
 		t.addNeed(pairs[0].Key.Group, func(blank need) []need { return t.assessPartitions(blank, firstIndex, pairs) })
 	}
 	record.Groups = slices.DeleteFunc(record.Groups, t.canLeaveRecord)
@@ -67,17 +50,21 @@ func (t *topic) assessGroups() {
 	if !t.extended {
 		return
 	}
-	*safety = t.in.Judge(t.name, afterRestore)
+	q := lowering.Question{Asker: lowering.Protect, Topic: t.name, Present: t.presentLimits, Lower: t.restoredLimits, Forecasts: afterRestore}
+	t.out.Objections = lowering.Judge(&t.in.Poll, q)
 	t.updateGroups(record)
 	for _, g := range record.Groups {
 		switch {
 		case !slices.ContainsFunc(pairsOf(afterRestore, g.Name), hasOffset):
-			safety.Unknown = append(safety.Unknown, "group "+g.Name+" has no committed offsets")
+			q.Found.Add(objection.RequiredAbsent, g.Name)
 			t.addNeed(g.Name, t.assessWholeLog)
 		case len(g.SkippedTo) > 0:
-			safety.Unknown = append(safety.Unknown, "group "+g.Name+" may have skipped records that it can still read")
+			q.Found.Add(objection.Skipped, g.Name)
 			t.addNeed(g.Name, t.assessWholeLog)
 		}
+	}
+	if len(q.Found) > 0 { // The record's groups follow from the first answer.
+		t.out.Objections = lowering.Judge(&t.in.Poll, q)
 	}
 }
 
@@ -195,7 +182,7 @@ func (t *topic) updateGroups(record *Record) {
 // dependentGroups returns the groups that depend on a raised retention: they would lose records under the original
 // retention, need a raise, or may have skipped records that are still in the log. A name may occur more than once.
 func (t *topic) dependentGroups(skips map[string][]*losses.Record) []string {
-	names := slices.Clone(t.out.Safety.Losing)
+	names := t.out.Objections.Of(objection.Loses).Groups()
 	for _, n := range t.needs {
 		names = append(names, n.group)
 	}

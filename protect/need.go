@@ -3,7 +3,7 @@ package protect
 import (
 	"slices"
 
-	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
@@ -94,7 +94,7 @@ func (t *topic) staysBeyondCaps(group string, fixed topicconfig.Key) bool {
 	return slices.ContainsFunc(pairsOf(report, group), func(f forecast.Pair) bool {
 		expectsNoLoss := f.NextLoss(report.Partitions[f.Key.PartitionKey], report.At).At == forecast.Never()
 		isSafe := expectsNoLoss && f.Backlog.Used.Or(1) < nearlyAllShare
-		isFarBehind := raised.UsedHalfOfRetention(&f).Or(true)
+		isFarBehind := lowering.UsedHalfOfRetention(&f).Or(true)
 		return unread.Reads(&f) && isFarBehind && !isSafe && deletingLimit(&f) == fixed
 	})
 }
@@ -140,7 +140,7 @@ func (t *topic) assessPartitions(blank need, firstIndex int, pairs []forecast.Pa
 		byAge := isUnconfirmed && !t.record.mayExtendAgain(toRaise.group)
 		mayWait := !t.extended && !byAge
 		if mayWait {
-			earliestLoss, hasEarliestLoss = raised.EarliestLoss(presentReport, underPresent).Get()
+			earliestLoss, hasEarliestLoss = lowering.EarliestLoss(presentReport, underPresent).Get()
 		}
 		lead := t.leadTime(underPresent, rule)
 		n := &toRaise
@@ -260,5 +260,5 @@ func earliestLossOf(r *forecast.TopicReport, f *forecast.Pair) model.Maybe[model
 	if f.Position.HasExpired() || f.State == model.Known(forecast.Lost) {
 		return f.FurtherLoss(r.Partitions[f.Key.PartitionKey], r.At).At
 	}
-	return raised.EarliestLoss(r, f)
+	return lowering.EarliestLoss(r, f)
 }

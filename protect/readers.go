@@ -3,7 +3,7 @@ package protect
 import (
 	"slices"
 
-	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
@@ -52,7 +52,7 @@ type position struct {
 
 // readersOf sums up the poll's forecasts into one reader for each group and topic that a rule matches, sorted by group
 // and topic. It leaves out a group without any position on the topic, unless the group is exempt from reading it.
-func readersOf(p *raised.Poll, rules *policy.Policy) (readers []reader) {
+func readersOf(p *lowering.Poll, rules *policy.Policy) (readers []reader) {
 	var pairs []forecast.Pair
 	for reported := range p.Report.Readers() {
 		r := newReader(p, rules, reported.Key.Group, reported.Key.Topic)
@@ -71,7 +71,7 @@ func readersOf(p *raised.Poll, rules *policy.Policy) (readers []reader) {
 
 // newReader begins the summary of one group on one topic, to which addForecast then adds each partition. Its rule is
 // nil unless the policy matches the group and the topic.
-func newReader(p *raised.Poll, rules *policy.Policy, group, topic string) reader {
+func newReader(p *lowering.Poll, rules *policy.Policy, group, topic string) reader {
 	r := reader{group: group, topic: topic, fresh: true}
 	if rules.MatchesTopic(topic) {
 		r.rule = rules.RuleFor(group, topic)
@@ -88,7 +88,7 @@ func newReader(p *raised.Poll, rules *policy.Policy, group, topic string) reader
 }
 
 // addForecast adds the group's position on one partition, and updates the flags that sum up all its partitions.
-func (r *reader) addForecast(p *raised.Poll, f *forecast.Pair) {
+func (r *reader) addForecast(p *lowering.Poll, f *forecast.Pair) {
 	position, hasPosition := positionOf(f)
 	if !hasPosition {
 		if f.Quality.Reason == model.Known(forecast.ExpiredPosition) {
@@ -98,11 +98,11 @@ func (r *reader) addForecast(p *raised.Poll, f *forecast.Pair) {
 	}
 	// A dry run does not tell the predictor whom the policy requires, so such a group can still have a retired status.
 	required := r.requirement.Required()
-	countsAsStopped := required && f.Status.Retired()
+	countsAsStopped := required && unread.SeemsRetired(f)
 	position.stopped = position.stopped || countsAsStopped
 	r.lacksSize = r.lacksSize || f.Log.Basis.Has(logs.TimeOnly|logs.Offsets)
 	r.positions = append(r.positions, position)
-	r.expectedToRead = r.expectedToRead || required || !f.Status.Retired()
+	r.expectedToRead = r.expectedToRead || required || !unread.SeemsRetired(f)
 	inUse := required || !f.Position.LooksUnused
 	r.inUse = r.inUse || inUse
 	mustRead := unread.Reads(f) || countsAsStopped
@@ -148,11 +148,11 @@ func positionOf(f *forecast.Pair) (p position, ok bool) {
 // the offset is in use.
 func isFarBehind(f *forecast.Pair, inUse bool) bool {
 	hasExpiredBacklog := f.ExpiredUnread().Or(0) > 0 && inUse
-	return raised.UsedHalfOfRetention(f).Or(false) || hasExpiredBacklog
+	return lowering.UsedHalfOfRetention(f).Or(false) || hasExpiredBacklog
 }
 
 // offsetsUnreadable reports whether a group may have committed offsets that a poll could not read.
-func offsetsUnreadable(p *raised.Poll, group string) bool {
+func offsetsUnreadable(p *lowering.Poll, group string) bool {
 	if reason, unknown := p.Report.UnknownGroups[group]; unknown && reason != forecast.NoCommit {
 		return true
 	}

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/internal/human"
 )
 
@@ -22,7 +22,7 @@ type Outcome struct {
 // Release restores the original retention of a topic, or of all extended topics if topic is empty. Without force, it
 // skips a topic that may lose records. It returns an Outcome for each requested topic that had a raised retention, or
 // whose entry in the state topic is invalid. An error means that the state topic could not be read or written.
-func (c *Controller) Release(ctx context.Context, p raised.Poll, topic string, force bool) ([]Outcome, error) {
+func (c *Controller) Release(ctx context.Context, p lowering.Poll, topic string, force bool) ([]Outcome, error) {
 	request := &ReleaseRequest{Topic: topic, Force: force}
 	s := c.begin(ctx, p, request, readWrite)
 	if c.journal.readErr != nil {
@@ -58,18 +58,18 @@ func (r *ReleaseRequest) includes(topic string) bool { return r.Topic == "" || r
 // outcome says what the command "protect release" has done to one topic. before is the decision on that topic as it was
 // before the command wrote anything.
 func (s *step) outcome(before *Decision) Outcome {
-	o := Outcome{Topic: before.Status.Topic, Unsafe: !before.Safety.Safe()}
+	o := Outcome{Topic: before.Status.Topic, Unsafe: !before.Objections.Allows()}
 	after := s.decisionOn(o.Topic)
 	o.Restored = after == nil || !after.Status.Extended
 	switch failure := s.configFailures[o.Topic]; {
 	case o.Restored && o.Unsafe:
-		o.Message = "The original retention is restored, although " + before.Safety.WhyUnsafe() + "."
+		o.Message = "The original retention is restored, although " + before.whyUnsafe() + "."
 	case o.Restored:
 		o.Message = "The original retention is restored."
 	case failure != nil:
 		o.Message = "The config change failed: " + human.Escape(failure.Error()) + "."
 	case before.Intent == nil && o.Unsafe && !s.in.Release.Force:
-		o.Message = "It is not restored, because " + before.Safety.WhyUnsafe() + ". Add --force to restore it anyway."
+		o.Message = "It is not restored, because " + before.whyUnsafe() + ". Add --force to restore it anyway."
 	case before.Intent == nil:
 		o.Message = before.Status.NoteWith(before.Problems)
 	case s.Policy.DryRun:

@@ -157,9 +157,9 @@ func (r report) addExtensionProblems() {
 	quarterOfExtension := record.End.Sub(record.Start) / 4
 	warningTime := max(5*r.in.Interval, min(model.MillisOf(threshold.PageHorizon), quarterOfExtension))
 	endIsNear := r.in.Now >= record.End.Add(-warningTime)
-	if endIsNear && !r.out.Safety.Safe() {
+	if endIsNear && !r.out.Objections.Allows() {
 		p := problem(Ending, "At "+wording.Timestamp(record.End)+" protect restores the original retention, although "+
-			r.out.Safety.WhyUnsafe()+". For more time, raise max_duration and restart protect.")
+			r.out.whyUnsafe()+". For more time, raise max_duration and restart protect.")
 		p.Critical = true
 		r.addProblem(p, r.recordedGroups()...)
 	}
@@ -268,7 +268,7 @@ func (r report) setExtension() {
 	}
 	extension := verdict.Extension{Original: r.reportUnder(r.restoredLimits), Groups: map[string]verdict.Protection{}}
 	reportedUntil := map[string]model.Instant{}
-	for _, pairs := range byGroup(extension.Original) {
+	for _, pairs := range extension.Original.Groups() {
 		group := pairs[0].Key.Group
 		rule := r.in.Policy.RuleFor(group, r.name)
 		if until, known := r.protectedUntil(group).Get(); known && r.extended {

@@ -4,6 +4,7 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/verdict/objection"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -19,7 +20,7 @@ func (t *topic) considerRestore() {
 		return // Without the topic's config, it is unknown which limits still have a value that protect wrote.
 	}
 	if request := t.in.Release; request != nil {
-		allowed := request.Force || t.out.Safety.Safe()
+		allowed := request.Force || t.out.Objections.Allows()
 		if request.includes(t.name) && allowed {
 			t.restore(Released, "protect release was run")
 		}
@@ -50,8 +51,8 @@ func (t *topic) trackRecovery() (whyWait string) {
 	newcomer := t.trackJoiningGroups(releaseAfter)
 
 	switch {
-	case !t.out.Safety.Safe():
-		return t.out.Safety.WhyUnsafe()
+	case !t.out.Objections.Allows():
+		return t.out.whyUnsafe()
 	case behind != "":
 		return "group " + human.Escape(behind) + " has not recovered"
 	case t.lateRaise:
@@ -69,7 +70,7 @@ func (t *topic) trackRecovery() (whyWait string) {
 // return to the original retention, but only for wait, because some groups never commit.
 func (t *topic) trackJoiningGroups(wait model.Millis) (newcomer string) {
 	joiningSince := map[string]model.Instant{}
-	for _, group := range t.out.Safety.Joining {
+	for _, group := range t.out.Objections.With(objection.Delays).Groups() {
 		since, known := t.out.Observations.joiningSince[group]
 		if !known {
 			since = t.in.Now
@@ -88,7 +89,7 @@ func (t *topic) trackJoiningGroups(wait model.Millis) (newcomer string) {
 // they must stay caught up before the original retention is restored.
 func (t *topic) groupStillBehind() (behind string, releaseAfter model.Millis) {
 	anyGroupHasRule := false
-	for _, pairs := range byGroup(t.reportUnder(t.restoredLimits)) {
+	for _, pairs := range t.reportUnder(t.restoredLimits).Groups() {
 		group := pairs[0].Key.Group
 		rule := t.in.Policy.RuleFor(group, t.name)
 		if rule != nil {
@@ -141,7 +142,7 @@ func (t *topic) raisedKeys() (keys []topicconfig.Key) {
 // field of the announced change says why. why is the reason for the restore, as a clause that can follow "because".
 func (t *topic) restore(reason Reason, why string) {
 	intent := t.newIntent(reason, why)
-	intent.Unsafe = t.out.Safety.WhyUnsafe()
+	intent.Unsafe = t.out.whyUnsafe()
 	t.restoreKeys(t.raisedKeys())
 }
 

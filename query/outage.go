@@ -20,7 +20,7 @@ func PlanOutage(r *engine.Result, now model.Instant, topics model.Selection, out
 	q := advice.OutageQuestion{
 		Outage: max(1, model.MillisOf(outage)), Factor: DefaultFactor, Topics: topics,
 		Usage:     func(topic string) readers.Topic { return r.Habits.Readers(topic, r.Snapshot, r.Report) },
-		Unsettled: unsettledTopics(r), Restores: restores(r), Pairs: pairsToRead(r, topics),
+		Unsettled: unsettledTopics(r), Restores: restores(r), Poll: r.Poll(),
 	}
 	plan := advice.PlanOutage(q, r.Snapshot, withoutExemptGroups(r, r.Report), now)
 	return answers.NewOutagePlan(plan, q.Outage, now.Add(model.MillisOf(within)))

@@ -2,7 +2,6 @@ package query
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"kafka-retention-exporter/advice"
@@ -81,8 +80,7 @@ func WhatIf(ctx context.Context, r *engine.Result, now model.Instant, logs *LogR
 	q.Release = advice.ReleasesOf(r.Snapshot)
 	q.Consumed = advice.Consumed(r.Snapshot, topic) && !onlyLeftOut(q.Usage)
 	topicLogs, failedLookups := logs.read(ctx, topic, changes, now)
-	unknownOffsets := advice.UnknownOffsets(pairsToRead(r, model.Selection{topic}))
-	q.Unsure = slices.Concat(advice.Blind(r.Snapshot, withoutExemptGroups(r, r.Report), topic), unknownOffsets, failedLookups)
+	q.Poll, q.Unsure = r.Poll(), failedLookups
 	return advice.WhatIf(q, topicLogs, now)
 }
 

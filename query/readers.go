@@ -1,7 +1,6 @@
 package query
 
 import (
-	"iter"
 	"maps"
 	"slices"
 
@@ -11,28 +10,6 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 )
-
-// pairsToRead yields the forecasts on the selected topics. It leaves out the groups that need not read, and the pairs whose
-// missing offset the list of readers explains.
-func pairsToRead(r *engine.Result, topics model.Selection) iter.Seq[*forecast.Pair] {
-	return func(yield func(*forecast.Pair) bool) {
-		if r.Report == nil {
-			return
-		}
-		for reader := range r.Report.Readers() {
-			if !topics.Matches(reader.Key.Topic) || isExempt(r, reader.Key) {
-				continue
-			}
-			for i := reader.From; i < reader.To; i++ {
-				f := r.Report.Pair(i)
-				isExplained := f.Position.HasExpired() || f.Status.Retired()
-				if !isExplained && !yield(&f) {
-					return
-				}
-			}
-		}
-	}
-}
 
 // isExempt reports whether a group need not read a topic.
 func isExempt(r *engine.Result, key model.ReaderKey) bool {

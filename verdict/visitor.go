@@ -15,12 +15,17 @@ import (
 // IsOfVisitor reports whether a verdict has alerts that do not page, because its group is a visitor.
 func IsOfVisitor(v *Verdict) bool { return len(v.Alerts) > 0 && v.Alerts[0].state.Visitor }
 
-// OnlyVisits reports whether the group of a verdict is a visitor, with or without an alert.
-func OnlyVisits(v *Verdict) bool { return v.visitor }
+// GroupOf returns what package unread must know of a verdict's group.
+func GroupOf(v *Verdict) unread.Group {
+	return unread.Group{Requirement: v.Requirement, IsVisitor: v.visitor}
+}
 
 // IsVisitor reports whether the last verdict on a group and topic was that of a visitor, or of one of Kafka's tools.
-func (j *Judge) IsVisitor(group, topic string) bool {
-	v := find(j.last, model.ReaderKey{Group: group, Topic: topic})
+func (j *Judge) IsVisitor(group, topic string) bool { return IsVisitor(j.last, group, topic) }
+
+// IsVisitor is [Judge.IsVisitor] for some sorted verdicts.
+func IsVisitor(verdicts []Verdict, group, topic string) bool {
+	v := find(verdicts, model.ReaderKey{Group: group, Topic: topic})
 	return v != nil && (v.visitor || IsOfVisitor(v) || v.Requirement == unread.ExemptByName)
 }
 

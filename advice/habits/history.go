@@ -57,9 +57,13 @@ func (h History) Readers(name string, s *model.Snapshot, report *forecast.Report
 		return out
 	}
 	out.Watched, out.Hourly = min(t.Watched, keptWeeks*week), t.Traffic.Hourly
+	out.IdleFor = out.Watched
 	for n := range s.Topics[name].Partitions {
 		outlook, _ := report.Outlook(model.PartitionKey{Topic: name, Partition: n})
 		out.Delay = max(out.Delay, outlook.Delay.Or(0))
+		if grewAt, hasGrown := outlook.Rose.Get(); hasGrown {
+			out.IdleFor = min(out.IdleFor, report.At.Sub(grewAt))
+		}
 		out.Rate = max(out.Rate, outlook.ByteRate.Or(0))
 	}
 	all := slices.Clone(t.Readers)

@@ -15,14 +15,14 @@ import (
 
 // presence is what one poll shows of a group on a topic.
 type presence struct {
-	group               string
-	standing            readers.Standing
-	backlog             topicconfig.Limits
-	oldestOn, largestOn int32 // These are the partitions of the backlog's age and size.
-	hasOffsets          bool  // It has or had a committed offset, or may have one that cannot be read.
-	pauses, catchesUp   bool
-	hasAlert            bool
-	watchedFrom         model.Millis // This is as in reader.
+	group                string
+	standing             readers.Standing
+	backlog              topicconfig.Limits
+	oldestOn, largestOn  int32 // These are the partitions of the backlog's age and size.
+	hasOffsets           bool  // It has or had a committed offset, or may have one that cannot be read.
+	pauses, catchesUp    bool
+	hasAlert, isRequired bool
+	watchedFrom          model.Millis // This is as in reader.
 }
 
 // raise makes lag that of this group where its backlog is larger.
@@ -38,24 +38,24 @@ func (p presence) raise(lag *advice.Lag) {
 // byWeight orders the standings of a group's partitions. The last one that it has is that of the group.
 var byWeight = []readers.Standing{readers.Replaced, readers.Left, readers.Abandoned, readers.Reads, readers.FallsBehind, readers.Expired}
 
+// standingByReason has the standings that follow from why a group may or need not read.
+var standingByReason = map[unread.Reason]readers.Standing{
+	unread.Exempt: readers.Exempt, unread.Visitor: readers.Visitor, unread.Abandoned: readers.Abandoned, unread.Left: readers.Left,
+	unread.Replaced: readers.Replaced, unread.HandedOver: readers.Replaced, unread.Expired: readers.Expired,
+}
+
+// reasonOn returns why a verdict's group must, may or need not read one partition.
+func reasonOn(f *forecast.Pair, v *verdict.Verdict) unread.Reason {
+	return verdict.GroupOf(v).Records(f).Reason
+}
+
 // standingOn returns the standing of a verdict's group on one partition.
 func standingOn(f *forecast.Pair, v *verdict.Verdict) readers.Standing {
+	if reason := reasonOn(f, v); reason != unread.InUse {
+		return standingByReason[reason]
+	}
 	isReading := f.State == model.Known(forecast.Progressing) || f.State == model.Known(forecast.CaughtUp)
-	isRetired := f.Status.Retired()
-	switch {
-	case v.Requirement.Exempt():
-		return readers.Exempt
-	case verdict.OnlyVisits(v):
-		return readers.Visitor
-	case isRetired && f.Unconsumed.Replaced:
-		return readers.Replaced
-	case isRetired && f.Status == forecast.StatusLeft:
-		return readers.Left
-	case isRetired:
-		return readers.Abandoned
-	case f.Position.HasExpired():
-		return readers.Expired
-	case isReading && verdict.LagOf(v).Trend == verdict.FallingBehind:
+	if isReading && verdict.LagOf(v).Trend == verdict.FallingBehind {
 		return readers.FallsBehind
 	}
 	return readers.Reads
@@ -72,7 +72,7 @@ func (u *Update) pauses(g *model.Group, pairs []forecast.Pair) bool {
 		hangs := standsStill && u.now.Sub(f.Pace.ProgressAt.Or(u.now)).Duration() >= threshold.FirstCommitWait
 		isIdle := !g.HasMembers() && (standsStill || f.State == model.Known(forecast.Batch))
 		hasStopped := f.Status == forecast.StatusStopped && !f.HasUncommittedBacklog() && !f.Position.SeemsRetired
-		return hasStopped || hangs || isIdle
+		return f.Backlog.Markers < forecast.LikelyMarkers && (hasStopped || hangs || isIdle)
 	})
 }
 

@@ -80,11 +80,15 @@ func (u *Update) Add(v *verdict.Verdict, pairs []forecast.Pair) {
 	p := presence{
 		group: v.Group, standing: standingOn(&pairs[0], v), watchedFrom: u.watchedFrom(v.Topic, v.Group),
 		pauses: u.pauses(&group, pairs), catchesUp: anyPair(pairs, u.catchesUp), hasAlert: v.RetentionAlerts(),
+		isRequired: v.Requirement.Required(),
 	}
 	var lag groupLag
 	for i := range pairs {
 		f := &pairs[i]
-		u.addBacklog(&p, f)
+		isAtMarkers := f.Backlog.Markers >= forecast.LikelyMarkers
+		if !isAtMarkers {
+			u.addBacklog(&p, f)
+		}
 		if f.Status == forecast.StatusNeverCommitted || f.HasUncommittedBacklog() {
 			continue
 		}
@@ -93,7 +97,7 @@ func (u *Update) Add(v *verdict.Verdict, pairs []forecast.Pair) {
 			p.standing = standing
 		}
 		p.hasOffsets = true
-		if standing.IsExpected() && f.Status != forecast.StatusRemainder || standing == readers.Visitor {
+		if standing.IsExpected() && f.Status != forecast.StatusRemainder && !isAtMarkers || standing == readers.Visitor {
 			u.addLag(&lag, f, t)
 		}
 	}
@@ -213,15 +217,35 @@ func (u *Update) updateReader(r *reader, name string, p presence, lag groupLag) 
 	r.add(lag, u.now, t.week())
 }
 
+// rememberRequired adds a reader for each required group that has just vanished from a topic, even if it never lagged.
+func (u *Update) rememberRequired(name string, t *topic) {
+	last := u.last[name]
+	if last == nil || last.ID != t.ID {
+		return
+	}
+	for _, p := range last.present {
+		if !p.isRequired || !p.hasOffsets || t.presenceOf(p.group).group != "" {
+			continue
+		}
+		if i, isRemembered := t.indexOf(p.group); !isRemembered {
+			t.Readers = slices.Insert(t.Readers, i, reader{Group: p.group, SeenAt: last.At})
+		}
+	}
+}
+
 // Finish returns the new history, without outdated readings and the lags of the groups that need not read.
 func (u *Update) Finish(requirementOf func(group, topic string) unread.Requirement) History {
 	for name, t := range u.next {
+		u.rememberRequired(name, t)
 		kept := t.Readers[:0]
 		for _, r := range t.Readers {
+			isMissed := false
 			if _, isListed := u.snapshot.Topics[name]; isListed && r.SeenAt != u.now {
-				r.Standing, r.ReplaysSince = u.standingOfAbsent(&r, requirementOf(r.Group, name)), 0
+				requirement := requirementOf(r.Group, name)
+				r.Standing, r.ReplaysSince = u.standingOfAbsent(&r, requirement), 0
+				isMissed = requirement.Required()
 			}
-			if !r.forget(t.week()) && r.Standing != readers.Exempt {
+			if isEmpty := r.forget(t.week()); (isMissed || !isEmpty) && r.Standing != readers.Exempt {
 				kept = append(kept, r)
 			}
 		}

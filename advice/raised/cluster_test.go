@@ -2,13 +2,17 @@ package raised_test
 
 import (
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/advice/habits"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/disks"
 	"kafka-retention-exporter/verdict/unread"
 )
 
@@ -37,12 +41,14 @@ type cluster struct {
 	input    raised.Input // the settings, and the fields about protect
 	readers  unread.Requirements
 
-	predictor *predictor.Predictor
-	tracker   raised.Tracker
-	judge     verdict.Judge
-	verdicts  []verdict.Verdict
-	raises    []raised.Raise
-	changes   int
+	predictor    *predictor.Predictor
+	tracker      raised.Tracker
+	habits       habits.History
+	judge        verdict.Judge
+	verdicts     []verdict.Verdict
+	raises, kept []raised.Raise
+	last         lowering.Poll
+	changes      int
 }
 
 func newCluster(t *testing.T) *cluster {
@@ -136,10 +142,14 @@ func (c *cluster) poll() {
 		c.predictor.Learn(answers)
 	}
 	in := c.input
-	in.Poll = raised.Poll{Snapshot: s, Report: c.predictor.Report(c.now), Predictor: c.predictor, Readers: &c.readers, Interval: c.interval}
+	in.Poll = lowering.Poll{Snapshot: s, Report: c.predictor.Report(c.now), Predictor: c.predictor, Readers: &c.readers, Interval: c.interval}
+	c.last = in.Poll
 	var changed bool
-	c.verdicts = c.judge.Evaluate(verdict.Input{Snapshot: s, Report: in.Report})
-	if c.raises, changed = c.tracker.Update(&in); changed {
+	update := c.habits.Update(s, in.Report, c.interval)
+	c.verdicts = c.judge.Evaluate(verdict.Input{Snapshot: s, Report: in.Report, Judged: update.Add})
+	c.habits = update.Finish(func(group, topic string) unread.Requirement { return c.readers.Of(s, group, topic) })
+	in.Habits = c.habits
+	if c.raises, c.kept, changed = c.tracker.Update(&in); changed {
 		c.changes++
 	}
 	c.tracker.NoteRisks(&in.Poll, c.verdicts)
@@ -180,6 +190,17 @@ func (c *cluster) want(command string, phrases ...string) {
 			c.t.Errorf("%q lacks %q", r.Message, phrase)
 		}
 	}
+}
+
+// restore polls once, and returns what the command rollback gets for the one raise.
+func (c *cluster) restore(acceptLoss ...string) raised.Restore {
+	c.t.Helper()
+	c.poll()
+	all := slices.Concat(c.raises, c.kept)
+	if len(all) != 1 {
+		c.t.Fatalf("the raises are %+v, want one", all)
+	}
+	return all[0].Restore(c.last.Snapshot, c.last.Report, disks.NewBudget(c.last.Snapshot), acceptLoss)
 }
 
 // recover lets all groups catch up, and then is like want.

@@ -5,12 +5,15 @@ package raised
 import (
 	"slices"
 
+	"kafka-retention-exporter/advice/lowering"
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
-	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/disks"
+	"kafka-retention-exporter/verdict/objection"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/unread"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // Restore is the way back from the raise of one topic, as one poll has judged it.
@@ -22,16 +25,16 @@ type Restore struct {
 	Limits [numLimits]Limit
 	// Freed estimates how much less disk space all replicas take under the old limits.
 	Freed model.Maybe[model.Bytes]
-	// Refusal says in whole sentences why the command must not restore the topic. It is empty only if a rollback is safe, and
-	// that answer leaves out nobody's records.
+	// Refusal says in whole sentences why the command must not restore the topic. Without accepted losses, it is empty exactly
+	// when the raise is safe.
 	Refusal string
-	// NeedsTopic says in whole sentences why the command restores the topic only if --topic names it, or is empty.
+	// NeedsTopic says in whole sentences why the command restores the topic only with --topic, or is empty.
 	NeedsTopic string
-	// Kept is set once the notice has ended. The raise then counts as meant to stay, unless --topic names the topic.
+	// Kept is set if the notice of the raise has ended, so that the operator has chosen to keep it.
 	Kept bool
-	// GivesUp has a clause for the unread records that --accept-loss leaves out, and Notes has whole sentences that block nothing.
+	// GivesUp has a clause for each objection that the accepted losses clear, and Notes a sentence for each that is only named.
 	GivesUp, Notes []string
-	// Command restores the old limits with Kafka's tool or through Strimzi.
+	// Command makes the change with Kafka's tool or through Strimzi.
 	Command topicconfig.Command
 	// Readers has the groups that the poll has judged on the topic. It is empty if there is a Refusal.
 	Readers []Reader
@@ -78,21 +81,24 @@ const (
 // that rarely commits looks like such a job.
 const ProofWait = 10 * minute
 
-// Restore returns the way back from a raise. s and report must be those of the raise's poll.
-func (r Raise) Restore(s *model.Snapshot, report *forecast.Report, budget disks.Budget, _ []string) Restore {
-	topic := s.Topics[r.Topic]
-	restore := Restore{
-		Topic: r.Topic, TopicID: topic.ID, Partitions: topic.Partitions, Limits: r.limits, Refusal: r.refusal,
+// Restore returns the way back from a raise, for an operator who accepts the losses of some groups. s and report must be those of
+// the raise's poll.
+func (r Raise) Restore(s *model.Snapshot, report *forecast.Report, budget disks.Budget, acceptLoss []string) Restore {
+	remaining, givenUp := r.Objections.Accepting(acceptLoss)
+	restore := r.restore
+	restore.Refusal, restore.Notes = r.refusal(remaining, namesInRefusal), cautionsOf(remaining)
+	for _, clause := range wording.Clauses(givenUp.Without(objection.Settling), len(acceptLoss)) {
+		restore.GivesUp = append(restore.GivesUp, "unread records, because "+human.Escape(clause))
 	}
-	if r.changedLater {
-		restore.NeedsTopic = "Its limits were changed again while no group was at risk, so someone may want to keep them."
-	}
-	if r.readers != nil {
-		restore.Readers = *r.readers
+	restore.Readers = nil
+	for i := 0; restore.Refusal == "" && i < len(r.restore.Readers); i++ {
+		reader := r.restore.Readers[i]
+		reader.Unchecked = reader.Unchecked || slices.Contains(acceptLoss, reader.Group)
+		restore.Readers = append(restore.Readers, reader)
 	}
 	var old topicconfig.Limits
 	for i, k := range topicconfig.Keys() {
-		old = old.With(k, r.limits[i].Old.Value)
+		old = old.With(k, restore.Limits[i].Old.Value)
 	}
 	restore.Freed = budget.Topic(s, report, r.Topic, old).Excess()
 	return restore
@@ -109,15 +115,15 @@ func (r *Restore) AddExempt(groups []string, requirements unread.Requirements) {
 }
 
 // judgedReaders returns the groups of a topic. all has the forecasts of all groups under the old limits.
-func judgedReaders(p *Poll, topic string, all *forecast.TopicReport) (readers []Reader) {
-	for pairs := range byGroup(all.Pairs) {
+func judgedReaders(p *lowering.Poll, topic string, all *forecast.TopicReport) (readers []Reader) {
+	for _, pairs := range all.Groups() {
 		name := pairs[0].Key.Group
 		group := p.Snapshot.Groups[name]
-		isExempt := p.Readers.Of(p.Snapshot, name, topic).Exempt()
-		reader := Reader{Group: name, Unchecked: isExempt || group.Kind == model.KindExternal, HasMembers: group.HasMembers()}
+		known := p.Group(name, topic)
+		reader := Reader{Group: name, Unchecked: known.Requirement.Exempt() || group.Kind == model.KindExternal, HasMembers: group.HasMembers()}
 		for i := 0; i < len(pairs) && !reader.Unchecked; i++ {
 			f := &pairs[i]
-			reader.Positions = append(reader.Positions, Position{f.Key.Partition, f.Position.Committed(), proofFor(f, all.At), 1})
+			reader.Positions = append(reader.Positions, Position{Partition: f.Key.Partition, Committed: f.Position.Committed(), Proof: proofFor(f, known.Records(f), all.At)})
 		}
 		readers = append(readers, reader)
 	}
@@ -129,28 +135,19 @@ func judgedReaders(p *Poll, topic string, all *forecast.TopicReport) (readers []
 const keepsPaceRatio = 0.95
 
 // proofFor returns the proof for a forecast under the old limits.
-func proofFor(f *forecast.Pair, now model.Instant) Proof {
+func proofFor(f *forecast.Pair, records unread.Records, now model.Instant) Proof {
 	read, readIsKnown := f.Pace.RecentRead.Get()
 	written, writtenIsKnown := f.Pace.RecentWritten.Get()
 	keepsPace := readIsKnown && writtenIsKnown && read >= keepsPaceRatio*written
 	losesNothing := f.AtItsRate.At == model.Known(model.Forever)
-	unread := f.Unconsumed.Offsets
-	if f.Status.Expected() {
-		unread = f.Backlog.Offsets
-	}
-	commitsHere := f.Status.Expected() && f.Position.IsCommitted()
-	hasNothingToRead := !commitsHere && unread == model.Known[model.Offset](0)
-	runsRarely := isJobOnSchedule(f, now) && f.Pace.RunPeriod.Or(0) >= ProofWait
+	commitsHere := unread.Reads(f) && f.Position.IsCommitted()
+	hasNothingToRead := !commitsHere && f.Log.End == model.Known(records.From)
+	runsRarely := lowering.IsJobOnSchedule(f, now) && f.Pace.RunPeriod.Or(0) >= ProofWait
 	switch {
-	case runsRarely, hasNothingToRead, f.Status == forecast.StatusRemainder:
+	case runsRarely, hasNothingToRead, records.Reason.Need() == unread.NeedNotRead:
 		return NoProof
 	case f.State == model.Known(forecast.Progressing) && keepsPace && losesNothing:
 		return Advances
 	}
 	return ReachesEnd
-}
-
-// isJobOnSchedule reports whether a group runs at regular times, is not overdue, and loses nothing before its next run.
-func isJobOnSchedule(f *forecast.Pair, now model.Instant) bool {
-	return verdict.OnSchedule(f) && f.Pace.RunPeriod.IsKnown() && now <= f.Pace.RunDueBy.Or(model.Forever)
 }

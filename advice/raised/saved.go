@@ -9,13 +9,15 @@ import (
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
-// Save returns one JSON record for each tracked topic, sorted by topic, for the state file.
+// Save returns one JSON record for each tracked topic and each kept raise, for the state file.
 func (t *Tracker) Save() (saved []json.RawMessage) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for _, name := range slices.Sorted(maps.Keys(t.records)) {
-		line, _ := json.Marshal(t.records[name]) // No field of a record can fail to encode.
-		saved = append(saved, line)
+	for _, records := range []map[string]*record{t.records, t.kept} {
+		for _, name := range slices.Sorted(maps.Keys(records)) {
+			line, _ := json.Marshal(records[name]) // No field of a record can fail to encode.
+			saved = append(saved, line)
+		}
 	}
 	return saved
 }
@@ -36,6 +38,7 @@ func (t *Tracker) Restore(saved []json.RawMessage) {
 			continue
 		}
 		decoded.record.Limits = [numLimits]limit(decoded.Limits)
+		decoded.Alerts.isRestored = true
 		t.put(&decoded.record)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"kafka-retention-exporter/advice/habits"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -25,11 +26,13 @@ const (
 	// acceptLoweredAfter is how long a lowered retention limit must last before it counts as the topic's normal value,
 	// to which a later raise would be rolled back. Until then, it may be a mistake, or meant only to empty the topic.
 	acceptLoweredAfter = day
-	// permanentAfterSafe is how long a raised retention stays tracked after the operator was told that it is safe to
-	// roll back. After that, the raise is assumed to be permanent.
-	permanentAfterSafe = 3 * day
-	// permanentAfterRaise is how long after its last change a raise is forgotten, even if a rollback is not safe.
-	permanentAfterRaise = 30 * day
+	// keptAfterSafe is how long the notice of a raise lasts once it has said that a rollback is safe. The operator has then
+	// chosen to keep the raise.
+	keptAfterSafe = 3 * day
+	// forgottenAfter is how long after its last change a raise is forgotten, whether or not a rollback is safe.
+	forgottenAfter = 30 * day
+	// maxGroups limits each list of groups in a record. Consumers that keep changing their ID would make those grow forever.
+	maxGroups = 100
 )
 
 // Tracker finds the topics whose retention a person raises while a group is at risk of losing records, and follows each
@@ -43,6 +46,8 @@ type Tracker struct {
 	// records holds, by name, each topic whose retention a person has raised or recently lowered, whose retention
 	// protect has extended, or on which a group was recently at risk.
 	records map[string]*record
+	// kept holds the raises whose notice has ended. In records, their raised limits count as the normal ones.
+	kept map[string]*record
 	// topics holds the topics of the previous poll, so that Update can notice a lowered limit.
 	topics map[string]model.Topic
 }
@@ -54,7 +59,7 @@ type Tracker struct {
 //   - Watched: no limit is raised. If all brokers show a higher limit while LastAtRisk is set, the record becomes
 //     raised. It is dropped when neither a recent risk nor a lowered limit remains.
 //   - Raised: a limit is above its old value, and each poll checks whether a rollback is safe. The record becomes watched
-//     again when no broker shows the raise. It is dropped when the raise has become permanent.
+//     again when no broker shows the raise. It moves to Tracker.kept when its notice ends.
 //   - Extended: protect controls the retention, so config changes are not followed. When the extension ends, the record
 //     is watched or raised, depending on the config that the topic is left with.
 //   - Missing: the topic is not in the metadata. The record resumes if the topic returns with the same ID within
@@ -81,14 +86,20 @@ type record struct {
 	SafeSince model.Instant `json:"s,omitempty"`
 	// AnnouncedAt is when the rollback was first reported as safe. It is reset whenever a group is at risk again.
 	AnnouncedAt model.Instant `json:"n,omitempty"`
-	// ChangedLater is set if a raised topic's limits were changed again while no group was at risk.
+	// ChangedLater is set if a limit was raised or changed while no alert called for that.
 	ChangedLater bool `json:"c,omitempty"`
+	// For has the sorted groups for which the topic was raised. It is empty if they are too many, and in older state files.
+	For    []string `json:"f,omitempty"`
+	Alerts alerts   `json:"x,omitzero"`
+	// Kept is set for the records in Tracker.kept.
+	Kept bool `json:"k,omitempty"`
 	// Undoing is set for a while after a raised limit was lowered.
 	Undoing undoing `json:"u,omitzero"`
 
-	missingSince model.Instant     // missingSince is when the topic disappeared from the metadata.
-	oldJudge     verdict.Judge     // oldJudge keeps the alerts that the groups would have under the old retention.
-	oldVerdicts  []verdict.Verdict // oldVerdicts are the latest verdicts of oldJudge.
+	missingSince model.Instant // missingSince is when the topic disappeared from the metadata.
+	oldJudge     verdict.Judge // oldJudge keeps the alerts that the groups would have under the old retention.
+	// clearSince has, by group, since when it has had no objection, or 0 while it has one. It is nil until a raise is judged.
+	clearSince map[string]model.Instant
 }
 
 // limit follows one retention limit of a topic between polls. It is in one of three states:
@@ -115,7 +126,7 @@ func (r *record) raised() bool {
 
 // Input is what [Tracker.Update] needs to know about one poll.
 type Input struct {
-	Poll
+	lowering.Poll
 	// Extended holds the original settings of each topic whose retention protect has raised. A topic that protect has
 	// just restored has a nil entry for as long as the snapshot may still show the raised retention.
 	Extended map[string]Originals
@@ -129,10 +140,11 @@ type Input struct {
 type Originals = map[topicconfig.Key]topicconfig.Setting
 
 // Update processes one poll, and returns the topics whose retention a person has raised while a group was at risk,
-// sorted by name. changed reports whether any such raise has begun, ended or changed its value.
-func (t *Tracker) Update(in *Input) (raises []Raise, changed bool) {
+// sorted by name. kept has those whose notice has ended. changed reports whether any raise has begun, ended or changed its value.
+func (t *Tracker) Update(in *Input) (raises, kept []Raise, changed bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	now := in.Report.At
 	t.addLowered(in)
 	for name, originals := range in.Extended {
 		t.addExtended(name, originals, in)
@@ -143,11 +155,12 @@ func (t *Tracker) Update(in *Input) (raises []Raise, changed bool) {
 	for _, name := range slices.Sorted(maps.Keys(t.records)) {
 		r := t.records[name]
 		before := *r
-		keep := r.follow(in)
+		keep := r.follow(in) && !r.isForgotten(now)
 		if keep && r.isReported() {
 			raise := r.judge(in, brokerDefaults)
-			if r.isPermanent(raise, in.Report.At) {
-				keep = false
+			if raise.Safe && now.Sub(r.AnnouncedAt) >= keptAfterSafe {
+				keep, r.Kept = false, true
+				t.put(r)
 			} else {
 				raises = append(raises, raise)
 			}
@@ -161,50 +174,23 @@ func (t *Tracker) Update(in *Input) (raises []Raise, changed bool) {
 			changed = true
 		}
 	}
-	return raises, changed
+	for _, name := range slices.Sorted(maps.Keys(t.kept)) {
+		r := t.kept[name]
+		limits := r.Limits
+		if isUnchanged := r.follow(in) && r.Limits == limits; !isUnchanged || r.isForgotten(now) {
+			delete(t.kept, name)
+			changed = true
+		} else if r.isReported() {
+			kept = append(kept, r.judge(in, brokerDefaults))
+		}
+	}
+	return raises, kept, changed
 }
 
 // isReported reports whether the operator should be told about the topic: a person has raised its retention, protect is
 // not extending it, and it is in the metadata.
 func (r *record) isReported() bool {
 	return r.raised() && !r.Extended && r.missingSince == 0
-}
-
-// NoteRisks starts to track each topic on which a group has a retention alert, or that is in the plan of a group with an alert.
-// This saves the topic's present retention, in case a person raises it in response. It does the same for all topics of a group
-// that depends on a raise, because its plan can raise more of them after its alerts have ended. Call it after Update, with the
-// verdicts of the same poll.
-func (t *Tracker) NoteRisks(p *Poll, verdicts []verdict.Verdict) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	dependents := t.dependentGroups()
-	for i := range verdicts {
-		v := &verdicts[i]
-		isAtRisk := v.RetentionAlerts() || v.InPlan()
-		if !isAtRisk && !dependents[v.Group] {
-			continue
-		}
-		if r := t.findOrAdd(v.Topic, p.Snapshot.Topics[v.Topic], p.Interval); r != nil {
-			r.LastAtRisk = p.Report.At
-			r.Undoing.Needed = r.Undoing.At != 0 && (r.Undoing.Needed || isAtRisk)
-		}
-	}
-}
-
-// dependentGroups returns the groups that would be at risk without the raise of some topic.
-func (t *Tracker) dependentGroups() (groups map[string]bool) {
-	for _, r := range t.records {
-		if !r.isReported() {
-			continue
-		}
-		if groups == nil {
-			groups = map[string]bool{}
-		}
-		for _, group := range r.Behind {
-			groups[group] = true
-		}
-	}
-	return groups
 }
 
 // Lowered returns, by topic, the retention limits that were lowered within acceptLoweredAfter and are still low.
@@ -243,9 +229,13 @@ func (t *Tracker) findOrAdd(name string, topic model.Topic, interval model.Milli
 
 func (t *Tracker) put(r *record) {
 	if t.records == nil {
-		t.records = map[string]*record{}
+		t.records, t.kept = map[string]*record{}, map[string]*record{}
 	}
-	t.records[r.Topic] = r
+	if r.Kept {
+		t.kept[r.Topic] = r
+	} else {
+		t.records[r.Topic] = r
+	}
 }
 
 // addLowered tracks each topic whose retention was lowered since the previous poll. A new record gets the settings of
@@ -295,8 +285,9 @@ func (r *record) follow(in *Input) (keep bool) {
 	}
 	if r.Extended {
 		// Protect has raised the retention, which implies that a group is at risk and that a rollback is not safe.
-		r.LastAtRisk = now
-		r.SafeSince, r.AnnouncedAt = 0, 0
+		r.LastAtRisk, r.Alerts.OnTopicAt = now, now
+		r.Alerts.notePoll(now)
+		r.SafeSince, r.AnnouncedAt, r.clearSince = 0, 0, nil
 		return true
 	}
 	ranges, known := settingRangesOf(topic, in.Interval)
@@ -306,8 +297,7 @@ func (r *record) follow(in *Input) (keep bool) {
 	// Read LastAtRisk before it expires below. A raise that this poll shows may have been made right after the previous
 	// poll, when the risk was still recent.
 	wasAtRisk := r.LastAtRisk != 0
-	isCalm := now.Sub(r.LastAtRisk) > calmAfterPolls*in.Interval
-	wasRaised := r.raised()
+	wasRaised, hasChanged := r.raised(), false
 	if now.Sub(r.LastAtRisk) >= max(gracePeriod, 3*in.Interval) {
 		r.LastAtRisk = 0
 	}
@@ -317,17 +307,18 @@ func (r *record) follow(in *Input) (keep bool) {
 		before := *l
 		l.follow(k, ranges[i], wasAtRisk, now)
 		r.Undoing.noteChange(k, before, *l, now)
-		if l.Raised && *l != before {
-			r.RaisedAt = now
-			r.ChangedLater = wasRaised && (r.ChangedLater || isCalm)
-		}
+		hasChanged = hasChanged || l.Raised && *l != before
 		if l.Raised && !before.Raised {
-			r.SafeSince, r.AnnouncedAt = 0, 0
+			r.SafeSince, r.AnnouncedAt, r.clearSince = 0, 0, nil
 		}
 		if l.Raised || l.LoweredAt != 0 {
 			keep = true
 		}
 	}
+	if hasChanged {
+		r.noteChange(!wasRaised, now, in.Interval)
+	}
+	r.Alerts.notePoll(now)
 	return keep || r.LastAtRisk != 0 || r.Undoing.At != 0
 }
 
@@ -351,9 +342,7 @@ func (l *limit) follow(k topicconfig.Key, shown settingRange, atRisk bool, now m
 	}
 }
 
-// isPermanent reports whether the raise is assumed to be meant to stay, so that the record can be dropped. That is so
-// if the operator has ignored a safe rollback for long enough, or if the raise is very old.
-func (r *record) isPermanent(raise Raise, now model.Instant) bool {
-	rollbackIgnored := raise.Safe && now.Sub(r.AnnouncedAt) >= permanentAfterSafe
-	return rollbackIgnored || now.Sub(r.RaisedAt) >= permanentAfterRaise
+// isForgotten reports whether a raise is too old to be remembered.
+func (r *record) isForgotten(now model.Instant) bool {
+	return r.isReported() && now.Sub(r.RaisedAt) >= forgottenAfter
 }

@@ -18,7 +18,7 @@ import (
 
 const (
 	inherit   = "--delete-config retention.ms"
-	wouldLose = "A rollback would still lose records of group billing."
+	wouldLose = "A rollback is not safe: group billing would lose records."
 )
 
 func TestFromRaiseToRollback(t *testing.T) {
@@ -28,7 +28,7 @@ func TestFromRaiseToRollback(t *testing.T) {
 	c.want("", "Its retention.ms was raised from 10h (the broker default) to 2d while a group was at risk.", wouldLose)
 	first := c.raises[0]
 	for range 200 {
-		if c.poll(); c.raises[0] != first {
+		if c.poll(); c.raises[0].Message != first.Message {
 			t.Fatalf("the raise changed to %+v", c.raises[0])
 		}
 	}
@@ -178,7 +178,7 @@ func TestNotSafeWhileTheAlertWouldReturn(t *testing.T) {
 	c.run(10 * minute)
 	c.setAge(2 * day)
 	c.run(30 * minute)
-	c.want("", "After a rollback, group billing would still be at risk")
+	c.want("", "group billing would still be at risk")
 }
 
 func TestNoAlertSettingMakesARollbackSafe(t *testing.T) {
@@ -196,7 +196,7 @@ func TestNoAlertSettingMakesARollbackSafe(t *testing.T) {
 
 func TestSafeIsWithdrawnAtOnceAndReturnsLate(t *testing.T) {
 	for phrase, disturb := range map[string]func(*cluster){
-		"lose records of group replay": func(c *cluster) { c.stopped["replay"] = 0 },
+		"group replay would lose records": func(c *cluster) { c.stopped["replay"] = 0 },
 		"unknown: its config cannot be read": func(c *cluster) {
 			c.edit = func(s *model.Snapshot) { s.Topics["orders"] = model.Topic{ID: c.id, Partitions: 1, Unreadable: true} }
 		},
@@ -247,10 +247,10 @@ func TestExpiredOffsetsAreNoRecovery(t *testing.T) {
 	c.want("", "group billing")
 	c.run(2 * hour) // the predictor reports expired offsets for a day
 	c.restart()
-	c.want(inherit, "leaves out the unread records of group billing, whose offsets have expired")
+	c.want("", "the offsets of group billing are gone, but the consumers may return")
 }
 
-func TestAGroupThatLeftIsNamed(t *testing.T) {
+func TestAGroupThatLeftHoldsTheRollback(t *testing.T) {
 	c := atRisk(t)
 	c.setAge(2 * day)
 	c.edit = func(s *model.Snapshot) {
@@ -259,7 +259,7 @@ func TestAGroupThatLeftIsNamed(t *testing.T) {
 		g.Offsets = model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{orders: model.ReadAt(model.Commit{}, c.now)})
 		g.State, s.Groups["former"] = "Stable", g
 	}
-	c.recover(inherit, "leaves out the unread records of group former")
+	c.recover("", "the members of group former read only other topics", "--accept-loss=former")
 }
 
 func TestAnotherTopicShowsTheDefault(t *testing.T) {
@@ -288,6 +288,13 @@ func TestARaiseIsForgotten(t *testing.T) {
 		c.run(70 * hour)
 		c.want(inherit)
 		c.wantNone()
+		if c.restart(); !c.restore().Kept {
+			t.Errorf("the command has %+v", c.kept)
+		}
+		c.interval = day
+		if c.run(27 * day); len(c.kept) > 0 {
+			t.Errorf("after 30 days, the command has %+v", c.kept)
+		}
 	})
 	t.Run("after thirty days", func(t *testing.T) {
 		c := atRisk(t)
@@ -453,7 +460,7 @@ func TestTheAlertOffersRollbackOnlyIfThatWouldRestore(t *testing.T) {
 		t.Errorf("the notice is %q", notice)
 	}
 	c.stopped["audit"] = c.end() - 10
-	c.want(inherit, "That leaves out the unread records of group audit, whose consumers are stopped or stalled.")
+	c.want("", "the consumers of group audit are stopped or stalled")
 	if notice := c.raises[0].Notice("ROLLBACK"); strings.Contains(notice, "ROLLBACK") || !strings.Contains(notice, "group audit") {
 		t.Errorf("the notice is %q", notice)
 	}

@@ -1,5 +1,5 @@
-// Package readers judges a topic's retention limits against the groups that read it. whatif, plan --outage, the notice of a
-// raise and the finding retention_short all ask [Topic.Judge]. No page depends on it.
+// Package readers judges a topic's retention limits against the groups that read it. Package lowering, plan --outage and the
+// finding retention_short all use [Topic.Judge]. No page depends on it.
 package readers
 
 import (
@@ -54,7 +54,7 @@ const (
 // IsExpected reports whether the group is expected to read on, so that its habits can ask for a raise.
 func (s Standing) IsExpected() bool { return s == Reads || s == FallsBehind || s == Expired }
 
-// IsLeftOut reports whether the group is no reader, and is only named.
+// IsLeftOut reports whether the group's past lags do not count. Its unread records may, which package lowering decides.
 func (s Standing) IsLeftOut() bool { return !s.IsExpected() && s != Gone && s != Abandoned }
 
 // mayPauseFor reports whether a group that reads the topic with pauses may stay away for longer than it was watched.

@@ -14,6 +14,8 @@ type Topic struct {
 	Readers []Behavior
 	Traffic
 	Watched model.Millis
+	// IdleFor is how long polls have seen no record arrive.
+	IdleFor model.Millis
 }
 
 // Reader returns what is known of any group on the topic. Its usual lag is at least its period and the delay.
@@ -156,13 +158,17 @@ func (t Topic) MayOutwait(limits topicconfig.Limits) bool {
 	return slices.ContainsFunc(t.Readers, func(r Behavior) bool { return r.mayPauseFor(toWatch) })
 }
 
-// timeToWatch returns how long some limits keep a record. If no time follows from them, as under compaction or under
-// retention.bytes on an idle topic, it returns the time in which habits show.
+// timeToWatch returns how long some limits keep a record. If no time follows from them, as under compaction, it returns the time in
+// which habits show. It returns at least that for a topic that has been idle for longer, because no lag shows a pause there.
 func (t Topic) timeToWatch(limits topicconfig.Limits) model.Millis {
-	if kept, _ := t.Survives(limits, topicconfig.Limits{}); kept != model.UnlimitedAge {
+	switch kept, _ := t.Survives(limits, topicconfig.Limits{}); {
+	case kept == model.UnlimitedAge:
+		return WatchForHabits
+	case kept <= t.IdleFor:
+		return max(kept, WatchForHabits)
+	default:
 		return kept
 	}
-	return WatchForHabits
 }
 
 // Needs returns the limits that keep a lag which an outage follows. They are at least a twentieth above that lag, because it

@@ -15,10 +15,10 @@ var standingTexts = map[Standing]string{
 	Gone:        "its offsets are gone, but it may return. If it is retired, set required: false",
 	Abandoned:   "it seems abandoned, but it may return. If it is retired, delete it or set required: false",
 	Exempt:      "it is left out, because it need not read",
-	Visitor:     "it is left out, because it has only read briefly. If it must read, set required: true",
-	Replaced:    "it is left out, because another group has replaced it",
+	Visitor:     "its lags are left out, because it has only read briefly. If it must read, set required: true",
+	Replaced:    "its lags are left out, because another group has replaced it",
 	Deleted:     "it is left out, because its offsets were deleted",
-	Left:        "it is left out, because its members read other topics",
+	Left:        "its lags are left out, because its members read other topics",
 }
 
 // About returns a line that says what the standing means for a group. The standing must not be Reads.

@@ -1,7 +1,7 @@
 package command
 
 import (
-	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -17,7 +17,7 @@ func (c *Cluster) Result() (*model.Snapshot, *forecast.Report) {
 func (c *Cluster) Coverage() engine.Coverage { return c.engine.Last().Coverage() }
 
 // LastPoll returns what protect status and protect release decide on.
-func (c *Cluster) LastPoll() (raised.Poll, error) {
+func (c *Cluster) LastPoll() (lowering.Poll, error) {
 	poll := c.engine.LastPoll()
 	poll.Readers.Settings = *c.alerts
 	return poll, c.connectionError()

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/connection/acl"
@@ -113,7 +114,7 @@ func (p *protectCheck) checkStore(ctx context.Context, report *forecast.Report) 
 	note(diagnosis.Result{Step: diagnosis.Protect, Status: diagnosis.Skipped, Message: "not tested: " + untested})
 
 	controller := protect.Controller{Policy: p.Policy, Cluster: p.client, Store: p.client, Instance: "doctor", Clock: time.Now}
-	p.addExtensions(controller.Inspect(ctx, raised.Poll{Snapshot: p.snap, Report: report, Predictor: noForecasts{}, Readers: &unread.Requirements{}}))
+	p.addExtensions(controller.Inspect(ctx, lowering.Poll{Snapshot: p.snap, Report: report, Predictor: noForecasts{}, Readers: &unread.Requirements{}}))
 }
 
 // noForecasts is enough to list the extensions.

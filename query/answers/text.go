@@ -132,7 +132,7 @@ func readerNames[T any](items []T, keyOf func(T) model.ReaderKey) string {
 }
 
 // subject matches what varies among messages of one kind: a leading group, partitions and numbers.
-var subject = regexp.MustCompile(`(?s)^group .*?: |\S+/\d+|\d+`)
+var subject = regexp.MustCompile(`(?s)^group .*?: |--accept-loss=\S+|\S+/\d+|\d+`)
 
 // partitionNumber matches the "/3" of "orders/3".
 var partitionNumber = regexp.MustCompile(`/\d+`)

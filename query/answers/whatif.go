@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // WhatIf is the result of the whatif command.
@@ -86,7 +87,7 @@ type Loss struct {
 	Bytes int64 `json:"bytes"`
 	// UpTo is the largest record timestamp that is deleted.
 	UpTo When `json:"up_to_record_time"`
-	// Status says why the group is not expected to read the partition. It is absent for an active or stopped group.
+	// Status says why the group only may read the records, so that the loss gives the exit code 2. It is absent if the group must read them.
 	Status string `json:"status,omitempty"`
 	// Cause says what removes the records: the next retention check, a later one, or compaction. With `habit`, the group's usual lag
 	// is too large for the new limit, and the range is empty.
@@ -135,7 +136,7 @@ func NewWhatIf(outcomes []advice.Outcome, factor float64) WhatIf {
 func (a *WhatIf) add(o Outcome) {
 	a.Topics = append(a.Topics, o)
 	switch {
-	case len(o.Losing) > 0:
+	case slices.ContainsFunc(o.Losing, Loss.isOfReader):
 		a.Exit = ExitRisk
 	case len(o.Unsure) > 0 && a.Exit == ExitSafe:
 		a.Exit = ExitUnsure
@@ -190,16 +191,21 @@ func appendLosses(to []Loss, losses []advice.Loss) []Loss {
 }
 
 func lossOf(l advice.Loss) Loss {
-	out := Loss{
-		Group: l.Group, Partition: l.Key.Partition, From: int64(l.From), To: int64(l.To),
+	return Loss{
+		Group: l.Group, Status: statusOfLoss[l.Reason], Partition: l.Key.Partition, From: int64(l.From), To: int64(l.To),
 		Records: int64(l.Records()), Bytes: int64(l.Bytes), UpTo: When{l.UpTo},
 		Cause: l.Cause.String(), At: When{l.At}, BytesUnknown: l.BytesUnknown,
 	}
-	if !l.Status.Expected() {
-		out.Status = l.Status.String()
-	}
-	return out
 }
+
+// statusOfLoss has the value of Loss.Status for a group that only may read.
+var statusOfLoss = map[unread.Reason]string{
+	unread.Visitor: "visitor", unread.Abandoned: "abandoned", unread.Replaced: "abandoned", unread.Left: "left",
+	unread.Expired: "expired", unread.Uncommitted: "never_committed", unread.MayBeMarkers: "remainder",
+}
+
+// isOfReader reports whether the group must read the lost records.
+func (l Loss) isOfReader() bool { return l.Status == "" }
 
 func retentionCheckOf(p advice.RetentionCheck) RetentionCheck {
 	out := RetentionCheck{

@@ -254,10 +254,12 @@ func (s Smallest) write(p *printer, lag string) {
 // verdict returns the summary line.
 func (a WhatIf) verdict() string {
 	groups := map[string]bool{}
-	topics := slices.DeleteFunc(slices.Clone(a.Topics), func(o Outcome) bool { return len(o.Losing) == 0 })
+	topics := slices.DeleteFunc(slices.Clone(a.Topics), func(o Outcome) bool { return !slices.ContainsFunc(o.Losing, Loss.isOfReader) })
 	for _, o := range topics {
 		for _, l := range o.Losing {
-			groups[l.Group] = true
+			if l.isOfReader() {
+				groups[l.Group] = true
+			}
 		}
 	}
 	text := "No group would lose records."

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/model"
@@ -139,7 +139,7 @@ func (e *exporter) poll() {
 		src.replaceGroup(in.Snapshot)
 	}
 	if e.controller != nil {
-		in.Protect = func(p raised.Poll) *protect.Status { return e.controller.Step(context.Background(), p) }
+		in.Protect = func(p lowering.Poll) *protect.Status { return e.controller.Step(context.Background(), p) }
 	}
 	result := e.engine.Step(context.Background(), in)
 	linesBefore := len(e.out.lines)

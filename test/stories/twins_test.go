@@ -209,7 +209,7 @@ func (s *severities) note(c *sim.Consumer, r *engine.Result, now model.Millis) {
 		s.deletedAt = min(s.deletedAt, now)
 	}
 	s.isRequired = s.isRequired || v.Requirement.Required()
-	s.wasVisitor = s.wasVisitor || verdict.OnlyVisits(&v)
+	s.wasVisitor = s.wasVisitor || verdict.GroupOf(&v).IsVisitor
 	for i, offset := range c.Offsets {
 		unread := c.Topic.Partitions[i].Log.End() - offset
 		isHung := c.Running && c.Speed == 0 && !c.HasOffset(i)

@@ -1,6 +1,7 @@
 package topicconfig
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -155,4 +156,19 @@ func (c Change) strimziPatch() string {
 	// must differ if the topic's name has capitals or underscores.
 	return `kubectl patch kafkatopic "$(kubectl get kafkatopic -o jsonpath='{.items[?(@.status.topicName=="` + c.Topic + `")].metadata.name}')"` +
 		` --type merge -p '{"spec":{"config":{` + strings.Join(fields, ",") + `}}}'`
+}
+
+// LocalConflicts says why the brokers would reject new limits for a tiered topic, as Kafka's LogConfig.validate does. A local limit
+// must not exceed the total one, and must equal it while copying is disabled.
+func LocalConflicts(s model.Settings, limits Limits) (clauses []string) {
+	local := Limits{s.LocalRetentionMs, s.LocalRetentionBytes}
+	for _, k := range Keys() {
+		total, own := limits.Get(k), local.Get(k)
+		isChanged := k.Normalize(total) != k.Normalize(LimitsOf(s).Get(k))
+		differs := s.Tiered && isChanged && own != int64(model.SameAsTotal) && own != total
+		if differs && (s.RemoteCopyDisabled || k.KeepsLess(total, own)) {
+			clauses = append(clauses, fmt.Sprintf("brokers reject %s=%d while local.%s is %d", k, total, k, own))
+		}
+	}
+	return clauses
 }

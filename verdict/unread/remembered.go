@@ -30,10 +30,21 @@ func (r Requirements) readsRemembered(s *model.Snapshot, group string, t *rememb
 	return exists && r.Of(s, group, t.Name).MustRead(t.Outlook.IsReader())
 }
 
-// RememberedOn returns the sorted names of the remembered groups that have unread records on a topic.
+// RememberedOn returns the groups that have no forecast on a topic because their offsets are gone, and that may return for
+// unread records. A group may be listed twice.
 func (r Requirements) RememberedOn(s *model.Snapshot, report *forecast.Report, topic string) (groups []string) {
+	for key := range report.ExpiredAndLeft {
+		if key.Topic == topic && !r.Of(s, key.Group, topic).Exempt() {
+			groups = append(groups, key.Group)
+		}
+	}
 	for _, g := range report.Remembered.Groups {
-		if t := g.Topic(topic); t != nil && watches(s, g.Name) && r.readsRemembered(s, g.Name, t) && t.Unread(s) > 0 {
+		t := g.Topic(topic)
+		if t == nil || !watches(s, g.Name) {
+			continue
+		}
+		endsInPossibleMarkers := slices.ContainsFunc(t.Offsets, func(o remembered.Offset) bool { return o.MarkersTo > 0 })
+		if r.Of(s, g.Name, topic).MustRead(!t.KeptUp) && (endsInPossibleMarkers || t.Unread(s) > 0) {
 			groups = append(groups, g.Name)
 		}
 	}

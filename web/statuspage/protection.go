@@ -65,7 +65,7 @@ type protectProblem struct {
 type restoreText struct {
 	// Messages say what each command deletes, and what that leaves out.
 	Messages []topicNote
-	// Cautions name the unread records that are left out, where no fold hides them.
+	// Cautions has the objections that are only named, where no fold hides them.
 	Cautions     []topicNote
 	MoreCautions int // topics
 	// Rollback is the command that checks the topics anew and restores them.
@@ -227,23 +227,25 @@ func (s scene) raisedTopic(t *topicFacts) raisedTopic {
 	return out
 }
 
-// rollbackCommand returns the dry run for the only selected group, or else for all topics. If that would restore a topic
-// which the filter hides, it names the topics.
+// rollbackCommand returns the dry run for the only selected group, or else for all topics. If that would restore other
+// topics than those shown, it names the topics.
 func (s scene) rollbackCommand(listed listing) string {
 	group := listed.Group()
 	read := topicsOf(groupRows(ofGroup(s.topics, group)))
 	var options []string
-	coversHidden := false
+	coversOthers := false
 	for _, r := range s.Raises {
-		switch {
+		switch isCovered := group == "" || r.IsFor(group, read[r.Topic]); {
 		case !r.Safe:
+			continue
 		case listed.hasTopic(r.Topic):
 			options = append(options, "--topic="+r.Topic)
-		case group == "" || read[r.Topic]:
-			coversHidden = true
+			coversOthers = coversOthers || !isCovered
+		case isCovered:
+			coversOthers = true
 		}
 	}
-	if coversHidden && len(options) > 0 {
+	if coversOthers && len(options) > 0 {
 		return wording.RollbackCommand("", s.Address).With(options...).Line(wording.NoLogin)
 	}
 	return wording.RollbackCommand(group, s.Address).Line(wording.NoLogin)

@@ -46,7 +46,7 @@ func TestThePrintedCommandRollsBackARaiseByHand(t *testing.T) {
 		return len(got.Verdicts) == 1 && got.Verdicts[0].Command != "" && got.Verdicts[0].Severity != "none"
 	})
 	c.Must(c.AlterTopic(ctx, "orders", map[string]string{"retention.ms": "3600000", "retention.bytes": "-1"}))
-	await("an unsafe raise", says("would still lose records of group billing"))
+	await("an unsafe raise", says("group billing would lose records"))
 	c.Must(c.Commit(ctx, "billing", "orders", 0, 4))
 	command := await("a safe raise", says("safe again")).Raises[0].Command
 

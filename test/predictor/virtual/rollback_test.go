@@ -142,7 +142,7 @@ func TestARaiseOutlastsACrashAndBecomesSafe(t *testing.T) {
 
 		stop = b.start(second, nil)
 		b.run(20)
-		b.check("", answers.ExitSafe, 1, "raised from 1h to 3h", "would still lose records of group billing")
+		b.check("", answers.ExitSafe, 1, "raised from 1h to 3h", "group billing would lose records")
 		b.check("&topic=other", answers.ExitUnsure, 0)
 		b.reading = true
 		b.run(8)

@@ -104,7 +104,7 @@ func returnsAtLatest(s *stage) {
 	s.startController(nil)
 	s.sleep(2*releaseAfter + 5)
 	status, _ := s.inspect("protect", "status")
-	s.wantText("the status", status, "may have skipped records that it can still read")
+	s.wantText("the status", status, "may have skipped records that can still be read")
 	rereadSkipped(billing, stoppedAt)
 }
 

@@ -3,7 +3,7 @@ package simulation
 import (
 	"context"
 
-	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/test/helpers/sim"
@@ -25,7 +25,7 @@ func newExporter(p *process, plain bool) exporter {
 }
 
 // poll reads the cluster and runs the engine. step may be nil.
-func (e exporter) poll(missing sim.Gaps, step func(raised.Poll) *protect.Status) *engine.Result {
+func (e exporter) poll(missing sim.Gaps, step func(lowering.Poll) *protect.Status) *engine.Result {
 	return e.Step(context.Background(), engine.Input{Snapshot: e.collector.Poll(missing), Settings: e.settings, Protect: step})
 }
 

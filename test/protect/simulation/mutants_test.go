@@ -45,7 +45,7 @@ var mutants = []missingCheck{
 	{5, "a release needs no force", []edit{replace("restore.go", "request.Force || t.out.Safety.Safe()", "true")}},
 	{5, "an unsafe restore does not page", []edit{replace("report.go", "if record.endedUnsafely(r.in.Now) {", "if false {")}},
 	{6, "no end", []edit{replace("restore.go", "case t.in.Now >= t.record.End:", "case false:")}},
-	{7, "old offsets count as fresh", []edit{replace("../advice/raised/poll.go", "at >= p.Snapshot.Started &&", "at > 0 &&")}},
+	{7, "old offsets count as fresh", []edit{replace("../advice/lowering/poll.go", "at >= p.Snapshot.Started &&", "at > 0 &&")}},
 	{7, "an old poll counts as current", []edit{replace("decide.go", "<= max(3*in.Interval, minPollAge)", "<= 1000*minPollAge")}},
 	{7, "an old decision is sent", []edit{replace("controller.go", "case timeLeft <= 0:", "case false:")}},
 	{7, "unknown disk space counts as enough", []edit{replace("raise.go", `r.disks.whyNoBudget(r.topic); why != ""`, "r.disks.whyNoBudget(r.topic); false")}},

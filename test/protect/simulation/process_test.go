@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/policy"
@@ -111,7 +111,7 @@ func (p *process) pause(d model.Millis) {
 }
 
 // poll runs both engines, and with the exporter's a method of the controller.
-func (p *process) poll(control func(context.Context, raised.Poll) *protect.Status) {
+func (p *process) poll(control func(context.Context, lowering.Poll) *protect.Status) {
 	p.step = step{began: p.w.Now, groups: map[*sim.Consumer]bool{}, truth: map[*sim.Consumer]truth{}}
 	if p.w.faults.gaps != nil {
 		p.step.missing = p.w.faults.gaps()
@@ -122,7 +122,7 @@ func (p *process) poll(control func(context.Context, raised.Poll) *protect.Statu
 		}
 	}
 	p.plain.poll(p.step.missing, nil)
-	p.status = p.exporter.poll(p.step.missing, func(polled raised.Poll) *protect.Status { return control(context.Background(), polled) }).Protection
+	p.status = p.exporter.poll(p.step.missing, func(polled lowering.Poll) *protect.Status { return control(context.Background(), polled) }).Protection
 }
 
 // changing returns a topic for which the step's last commit has an intent, or nil.
@@ -154,7 +154,7 @@ func (w *world) start() *process {
 func (w *world) release(topic string, force bool, done func([]protect.Outcome, error)) *process {
 	return w.spawn(func(p *process) {
 		p.release, p.force = true, force
-		p.poll(func(context.Context, raised.Poll) *protect.Status { return nil })
+		p.poll(func(context.Context, lowering.Poll) *protect.Status { return nil })
 		outcomes, err := p.controller.Release(context.Background(), p.exporter.LastPoll(), topic, force)
 		w.Logf("%s released %q, force %t: %v, %v", p.name, topic, force, outcomes, err)
 		done(outcomes, err)

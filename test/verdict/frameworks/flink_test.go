@@ -11,7 +11,7 @@ import (
 
 // These phrases are from the notice of a raise.
 const (
-	rollbackHeldUp   = "A rollback would put at risk the records that"
+	rollbackHeldUp   = "may have skipped records that can still be read"
 	rollbackHarmless = "A rollback would lose no records now."
 )
 

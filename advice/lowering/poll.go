@@ -1,15 +1,16 @@
-// Package raised remembers the topics whose retention a person has raised, and decides whether a raised retention can
-// be lowered again without a loss. It has no clock and does no I/O.
-package raised
+package lowering
 
 import (
+	"cmp"
 	"slices"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/losses"
+	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/unread"
 )
@@ -30,8 +31,12 @@ type Poll struct {
 	Interval model.Millis
 	// Readers says which group must read which topic. It is never nil.
 	Readers *unread.Requirements
+	// Verdicts are those of this poll or the one before, and say who is a visitor. Without them, a visitor must read.
+	Verdicts []verdict.Verdict
 	// Reviser can repeat the poll's forecasts. It is nil if Report must not be replaced, as in a dry run of protect.
 	Reviser Reviser
+
+	byTopic map[string][]forecast.Reader // byTopic is filled by the first call of AsItIs.
 }
 
 // Reviser repeats the forecasts of a poll with facts that were learned only after that poll, such as the committed
@@ -51,23 +56,43 @@ type Requirements struct {
 	Skips []losses.Record
 }
 
-// Under forecasts a topic as if it had the given retention limits, and leaves out the groups that need not read it.
-// It returns an empty report if the predictor cannot forecast under other limits.
-func (p *Poll) Under(topic string, limits topicconfig.Limits) *forecast.TopicReport {
-	return p.withoutExempt(topic, p.forecastUnder(topic, limits))
+// Group returns what is known of a group on a topic, apart from its forecasts.
+func (p *Poll) Group(name, topic string) unread.Group {
+	return unread.Group{Requirement: p.Readers.Of(p.Snapshot, name, topic), IsVisitor: verdict.IsVisitor(p.Verdicts, name, topic)}
 }
 
-// forecastUnder is Under with all groups.
-func (p *Poll) forecastUnder(topic string, limits topicconfig.Limits) *forecast.TopicReport {
+// Under forecasts a topic as if it had the given retention limits, and leaves out the exempt groups. It returns an empty report if
+// the predictor cannot forecast under other limits.
+func (p *Poll) Under(topic string, limits topicconfig.Limits) *forecast.TopicReport {
+	isExempt := func(f *forecast.Pair) bool { return p.Readers.Of(p.Snapshot, f.Key.Group, topic).Exempt() }
+	return p.AllUnder(topic, limits).Without(isExempt)
+}
+
+// AllUnder is Under with all groups.
+func (p *Poll) AllUnder(topic string, limits topicconfig.Limits) *forecast.TopicReport {
 	r := p.Predictor.ReportUnder(topic, limits.Age, limits.Size, p.Readers.IsRequired, p.Report.At)
-	if r == nil {
-		return &forecast.TopicReport{At: p.Report.At}
+	return cmp.Or(r, &forecast.TopicReport{At: p.Report.At})
+}
+
+// AsItIs returns the poll's forecasts for a topic.
+func (p *Poll) AsItIs(topic string) *forecast.TopicReport {
+	if p.byTopic == nil {
+		p.byTopic = map[string][]forecast.Reader{}
+		for reader := range p.Report.Readers() {
+			p.byTopic[reader.Key.Topic] = append(p.byTopic[reader.Key.Topic], reader)
+		}
+	}
+	r := &forecast.TopicReport{At: p.Report.At, Partitions: map[model.PartitionKey]logs.Outlook{}}
+	for _, reader := range p.byTopic[topic] {
+		r.Pairs = p.Report.AppendPairs(r.Pairs, reader.From, reader.To)
+	}
+	for n := range p.Snapshot.Topics[topic].Partitions {
+		key := model.PartitionKey{Topic: topic, Partition: n}
+		if outlook, isPolled := p.Report.Outlook(key); isPolled {
+			r.Partitions[key] = outlook
+		}
 	}
 	return r
-}
-
-func (p *Poll) withoutExempt(topic string, r *forecast.TopicReport) *forecast.TopicReport {
-	return r.Without(func(f *forecast.Pair) bool { return p.Readers.Of(p.Snapshot, f.Key.Group, topic).Exempt() })
 }
 
 // Fresh reports whether all offsets that the forecast depends on were read in this poll, and not in an

@@ -1,0 +1,138 @@
+package raised
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"kafka-retention-exporter/advice/lowering"
+	"kafka-retention-exporter/advice/readers"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/objection"
+	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/unread"
+)
+
+// judge asks whether the raised topic can be rolled back. It also updates the record's notes on who depends on the raise, and
+// since when a rollback has been safe.
+func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
+	topic := in.Snapshot.Topics[r.Topic]
+	raise := Raise{Topic: r.Topic, groups: r.For, change: r.describeChange()}
+	raise.restore = Restore{Topic: r.Topic, TopicID: topic.ID, Partitions: topic.Partitions, Limits: r.rememberedLimits(), Kept: r.Kept}
+	ranges, known := settingRangesOf(topic, in.Interval)
+	if !known {
+		unreadable := objection.List{{Kind: objection.Unseen, Effect: objection.Doubts, Detail: "its config cannot be read"}}
+		return raise.with(r.settle(unreadable, longestSettle, in.Report.At))
+	}
+	plan := r.plan(topic, ranges, brokerDefaults)
+	raise.plan, raise.whatIf = plan, r.whatIfCommand(plan, in.Snapshot)
+	raise.restore.Limits, raise.restore.NeedsTopic, raise.restore.Command = plan.changes, r.whyOnlyByName(plan), plan.command
+
+	forecasts := in.AllUnder(r.Topic, plan.limits)
+	all := r.objections(in, plan, forecasts)
+	if atRisk := all.Of(objection.Loses, objection.WouldAlert, objection.Skipped, objection.Expired).Groups(); len(atRisk) > 0 {
+		r.Behind = sortedSet(append(r.Behind, atRisk...))
+		r.Behind = r.Behind[:min(len(r.Behind), maxGroups)]
+		r.LastAtRisk = in.Report.At
+	}
+	raise.restore.Readers = judgedReaders(&in.Poll, r.Topic, forecasts)
+	return raise.with(r.settle(all, plan.settlingTime(in.Interval), in.Report.At))
+}
+
+// objections returns what speaks against a plan. forecasts are those of all groups under its limits.
+func (r *record) objections(in *Input, plan plan, forecasts *forecast.TopicReport) objection.List {
+	habits := in.Habits.Readers(r.Topic, in.Snapshot, in.Report)
+	q := lowering.Question{
+		Asker: lowering.Rollback, Topic: r.Topic, Present: plan.present, Lower: plan.limits, Forecasts: forecasts,
+		Habits: habits, Remarks: habits.Judge(plan.limits, readers.Rollback()),
+	}
+	q.Found.Add(objection.WouldAlert, r.wouldAlert(in, forecasts)...)
+	for _, read := range in.Snapshot.Topics[r.Topic].Settings {
+		settings, _ := read.Get()
+		q.Found.AddDetails(objection.LocalLimit, topicconfig.LocalConflicts(settings, plan.limits)...)
+	}
+	r.forgetReturned(forecasts, in.Readers)
+	for _, group := range r.Behind {
+		switch {
+		case in.Readers.IsRequired(group, r.Topic):
+			q.Found.Add(objection.RequiredAbsent, group)
+		case habits.Reader(group).Standing.IsLeftOut(): // It was deleted, or the predictor says whether it may return.
+			q.Found.Add(objection.Absent, group)
+		default:
+			q.Found.Add(objection.Remembered, group)
+		}
+	}
+	return lowering.Judge(&in.Poll, q)
+}
+
+// wouldAlert returns the groups that would have an alert under the old limits, for records that they must read.
+func (r *record) wouldAlert(in *Input, forecasts *forecast.TopicReport) (groups []string) {
+	mustRead := forecasts.Without(func(f *forecast.Pair) bool { return in.Group(f.Key.Group, r.Topic).Records(f).Reason != unread.InUse })
+	verdicts := r.oldJudge.EvaluateWithoutPlans(verdict.Input{
+		Snapshot: in.Snapshot, Report: mustRead.Report(), Settings: in.Readers.Settings, Protected: in.Readers.Protected,
+	})
+	for i := range verdicts {
+		if v := &verdicts[i]; v.Topic == r.Topic && v.RetentionAlerts() {
+			groups = append(groups, v.Group)
+		}
+	}
+	return groups
+}
+
+// forgetReturned keeps in r.Behind only the groups whose committed offsets have vanished, and that are not exempt.
+func (r *record) forgetReturned(forecasts *forecast.TopicReport, requirements *unread.Requirements) {
+	r.Behind = slices.DeleteFunc(r.Behind, func(group string) bool {
+		hasOffset := func(f forecast.Pair) bool { return f.Key.Group == group && f.Position.IsCommitted() }
+		return requirements.IsExempt(group, r.Topic) || slices.ContainsFunc(forecasts.Pairs, hasOffset)
+	})
+}
+
+// settle adds an objection for each group whose own have ended less than wait ago. Each group has its own time, so that a
+// rollback that accepts its loss need not wait. The group "" stands for the objections that nobody can accept.
+func (r *record) settle(all objection.List, wait model.Millis, now model.Instant) objection.List {
+	if r.clearSince == nil {
+		r.clearSince = map[string]model.Instant{"": r.SafeSince}
+	}
+	for group, since := range r.clearSince {
+		r.clearSince[group] = cmp.Or(since, now)
+	}
+	r.SafeSince = cmp.Or(r.SafeSince, now)
+	for _, o := range all.Blocking() {
+		if !o.CanBeAccepted() {
+			o.Group = ""
+		}
+		r.clearSince[o.Group], r.SafeSince = 0, 0
+	}
+	for _, group := range slices.Sorted(maps.Keys(r.clearSince)) {
+		switch since := r.clearSince[group]; {
+		case since == 0:
+			continue
+		case now.Sub(since) < wait:
+			effect := lowering.EffectOf(objection.Settling, lowering.Rollback)
+			all = append(all, objection.Objection{Kind: objection.Settling, Effect: effect, Group: group, Detail: human.Words(wait)})
+		default:
+			delete(r.clearSince, group)
+		}
+	}
+	switch {
+	case all.Allows():
+		r.AnnouncedAt = cmp.Or(r.AnnouncedAt, now)
+	case r.LastAtRisk == now:
+		r.AnnouncedAt = 0
+	}
+	return all
+}
+
+// whyOnlyByName says in whole sentences why the command restores the topic only with --topic, or returns "".
+func (r *record) whyOnlyByName(plan plan) string {
+	switch {
+	case plan.fallenDefault != "":
+		return plan.fallenDefault
+	case r.ChangedLater:
+		return "Its limits were changed while no alert called for that, so someone may want to keep them."
+	}
+	return ""
+}
