@@ -51,6 +51,7 @@ func (t *topic) assessGroups() {
 		return
 	}
 	q := lowering.Question{Asker: lowering.Protect, Topic: t.name, Present: t.presentLimits, Lower: t.restoredLimits, Forecasts: afterRestore}
+	q.Covers = func(group string) bool { return t.in.Policy.RuleFor(group, t.name) != nil }
 	t.out.Objections = lowering.Judge(&t.in.Poll, q)
 	t.updateGroups(record)
 	for _, g := range record.Groups {

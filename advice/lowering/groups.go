@@ -54,7 +54,6 @@ func (j *judge) addUnread(f *forecast.Pair, records unread.Records, hasOffsets b
 	hasUnread := records.From < f.Log.End.Or(records.From+1)
 	isOverdue := hasUnread && !f.Backlog.CommitIsNotDue
 	lacksCommit := records.Reason == unread.Uncommitted || records.Reason == unread.InUse && records.From < records.MustFrom
-	isCovered := j.Readers.Protected != nil && j.Readers.Protected(group, j.Topic)
 	switch kind, seemsRetired := kindOfRetired[records.Reason]; {
 	case seemsRetired && hasUnread:
 		j.Found.Add(kind, group)
@@ -62,7 +61,7 @@ func (j *judge) addUnread(f *forecast.Pair, records unread.Records, hasOffsets b
 		j.Found.Add(objection.MayReturn, group)
 	case lacksCommit && isOverdue && !hasOffsets:
 		j.Found.Add(objection.Uncommitted, group)
-	case lacksCommit && isOverdue && (isCovered || j.Asker != Protect):
+	case lacksCommit && isOverdue && (j.Asker != Protect || j.Covers(group)):
 		j.Found.Add(objection.PartlyCommitted, group)
 	case records.Reason == unread.MayBeMarkers && isOverdue && !IsJobOnSchedule(f, now):
 		j.Found.Add(objection.MayBeMarkers, group)

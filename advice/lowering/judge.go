@@ -29,6 +29,8 @@ type Question struct {
 	// Habits has the past of the topic's readers, and Remarks what it says against Lower.
 	Habits  readers.Topic
 	Remarks readers.Judgement
+	// Covers reports whether a rule of the policy matches a group. It is set only for Protect.
+	Covers func(group string) bool
 	// Found has the objections that follow from the asker's own state or calculation.
 	Found objection.List
 }
