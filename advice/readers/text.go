@@ -17,7 +17,7 @@ var standingTexts = map[Standing]string{
 	Exempt:      "it is left out, because it need not read",
 	Visitor:     "its lags are left out, because it has only read briefly. If it must read, set required: true",
 	Replaced:    "its lags are left out, because another group has replaced it",
-	Deleted:     "it is left out, because its offsets were deleted",
+	Deleted:     "its lags are left out, because its offsets were deleted",
 	Left:        "its lags are left out, because its members read other topics",
 }
 
