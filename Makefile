@@ -26,7 +26,7 @@ vulnerabilities: ## known vulnerabilities in what the binary calls; needs the in
 	go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 .
 
 docs: ## regenerate the tables in docs
-	go test -run '^TestManualTables$$' ./cli ./connection/clientoptions ./alerts -update
+	go test -run '^TestManualTables$$' ./cli ./connection/clientoptions ./alerts ./advice/lowering -update
 
 vectors: ## regenerate the test vectors with Kafka's own log class
 	test/model/oracle/run.sh --out model/testdata/vectors --seed 2026 --logs 60

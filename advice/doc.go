@@ -1,6 +1,6 @@
 // Package advice judges topic configs, and not single incidents. It takes a snapshot, the forecasts and the verdicts,
-// and gives the topic findings, the disk forecast and the calculations of check, whatif and plan. Package raised
-// decides whether a retention that a person has raised can be lowered again, from the habits of the topic's readers.
+// and gives the topic findings, the disk forecast and the calculations of check, whatif and plan. Package lowering
+// decides whether a retention may be lowered, and package raised follows those that a person has raised.
 // Advice has no clock, does no I/O, and only suggests changes. Package query/answers renders its results.
 //
 // # Check
