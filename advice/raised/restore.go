@@ -62,8 +62,6 @@ type Position struct {
 	Partition int32
 	Committed model.Maybe[model.Offset]
 	Proof     Proof
-	// Markers is how many offsets at the log's end the group may leave unread, because they are taken for transaction markers.
-	Markers model.Offset
 }
 
 // Proof is the commit that shows that a group still reads a partition. A poll cannot, because it notices a stall only after

@@ -7,11 +7,9 @@ import (
 
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/protect/execute"
 )
-
-// maxMarkers is how many offsets at a log's end a refusal calls possible transaction markers.
-const maxMarkers = 2
 
 // groupIndex has the groups of a cluster, as one look at Kafka has found them.
 type groupIndex struct {
@@ -84,7 +82,7 @@ func objectionOf(topic string, reader raised.Reader, group Group, firstLogs map[
 		return isMovedBack, true
 	case group.Pending[topic]:
 		return isPending, true
-	case 0 < unread && unread <= maxMarkers:
+	case 0 < unread && unread <= threshold.MaxMarkers:
 		return isBeforeEnd, true
 	}
 	return isUnproven, !isProven
@@ -100,7 +98,7 @@ func hasMovedBack(topic string, reader raised.Reader, group Group) bool {
 }
 
 // stillReads reports whether a group's commits have the proof that each of its partitions needs. mostUnread is the largest
-// number of unread offsets on a partition that lacks its proof.
+// number of unread offsets on a partition that lacks its proof. Where those are transaction markers, the exporter asks for none.
 func stillReads(topic string, reader raised.Reader, group Group, firstLogs map[model.PartitionKey]execute.Log) (mostUnread model.Offset, isProven bool) {
 	judged := map[int32]raised.Position{}
 	for key := range group.Offsets { // A first commit on a partition can be at any offset.
@@ -121,7 +119,7 @@ func stillReads(topic string, reader raised.Reader, group Group, firstLogs map[m
 		}
 		unread := firstLogs[key].End - max(present, firstLogs[key].Start)
 		hasAdvanced := p.Proof == raised.Advances && present > p.Committed.Or(present)
-		if hasStopped || unread > p.Markers && !hasAdvanced {
+		if hasStopped || unread > 0 && !hasAdvanced {
 			mostUnread = max(mostUnread, unread)
 			isProven = false
 		}

@@ -142,7 +142,7 @@ func TestRollbackRestoresOnlyTheRaisedLimitOnce(t *testing.T) {
 		"an override":              func(*raisedWorld) {},
 		"an inherited limit":       (*raisedWorld).inheritedBefore,
 		"with unreadable defaults": func(w *raisedWorld) { w.settings.DefaultsErr = execute.ErrDenied },
-		"before a marker":          func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Markers = logEnd-1, 1 },
+		"before a marker":          func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Proof = logEnd-1, raised.NoProof },
 		"behind and advancing":     func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Proof = 901, raised.Advances },
 		"a job on schedule":        func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Proof = 900, raised.NoProof },
 		"beside an exempt group": func(w *raisedWorld) {

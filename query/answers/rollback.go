@@ -79,8 +79,6 @@ type RollbackOffset struct {
 	// Proof is the commit that would show that the group still reads. With `reaches_end`, it must commit up to where the log ended
 	// when `rollback` began. With `advances`, any later commit will do, and with `none` it needs no commit.
 	Proof raised.Proof `json:"proof"`
-	// Markers is how many offsets at the log's end the group may leave unread, because they are taken for transaction markers.
-	Markers model.Offset `json:"markers"`
 }
 
 // NewRollback converts an answer to its JSON form.
@@ -111,7 +109,7 @@ func newRollbackChange(r raised.Restore) RollbackChange {
 
 func newRollbackTopic(r raised.Restore) RollbackTopic {
 	offset := func(p raised.Position) RollbackOffset {
-		return RollbackOffset{p.Partition, number(p.Committed), p.Proof, p.Markers}
+		return RollbackOffset{p.Partition, number(p.Committed), p.Proof}
 	}
 	group := func(g raised.Reader) RollbackGroup {
 		return RollbackGroup{g.Group, g.Unchecked, g.HasMembers, convert(g.Positions, offset)}
@@ -126,7 +124,7 @@ func newRollbackTopic(r raised.Restore) RollbackTopic {
 func (t RollbackTopic) restore() raised.Restore {
 	position := func(o RollbackOffset) raised.Position {
 		committed := model.MaybeOf(model.Offset(o.Committed.Or(0)), o.Committed.IsKnown())
-		return raised.Position{Partition: o.Partition, Committed: committed, Proof: o.Proof, Markers: o.Markers}
+		return raised.Position{Partition: o.Partition, Committed: committed, Proof: o.Proof}
 	}
 	reader := func(g RollbackGroup) raised.Reader {
 		return raised.Reader{Group: g.Group, Unchecked: g.Unchecked, HasMembers: g.HasMembers, Positions: convert(g.Offsets, position)}
