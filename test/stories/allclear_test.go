@@ -14,7 +14,7 @@ import (
 
 // This file has the part of the truth check that judges the account of what the consumers have missed:
 //
-//  1. Every missed offset is on the account, as lost or in doubt. missed_test.go has the exceptions.
+//  1. Every missed offset is on the account, as lost or in doubt. exceptions_test.go has the exceptions.
 //  2. What the account calls certain was missed, and a message has no doubt that the account lacks.
 //  3. A sentence that gives an all-clear is true for the consumer, or names what is in doubt.
 
@@ -23,18 +23,19 @@ func (t *truthCheck) checkEnds(r *engine.Result) {
 	if r.Report == nil {
 		return
 	}
+	t.noteUses()
 	for _, c := range t.cluster.Consumers {
 		var v *verdict.Verdict
 		if i := slices.IndexFunc(r.Verdicts, func(v verdict.Verdict) bool { return v.Group == c.Group && v.Topic == c.Topic.Name }); i >= 0 {
 			v = &r.Verdicts[i]
 		}
+		hasAlert := v != nil && slices.ContainsFunc(v.Alerts, func(a verdict.Alert) bool { return a.Name != verdict.ForecastMissing })
 		for i := range c.Offsets {
 			pair := t.pairOf(c, i)
 			if err := pair.check(r, v); err != nil {
 				t.fail(fmt.Errorf("at %s, %s on %v: %w", clock(t.cluster.Elapsed()), c.Group, pair.partition.Key, err))
 			}
-			pair.noteSight(r, v)
-			t.expectBeside(pair)
+			t.noteSight(pair, r.Polls == 1, hasAlert)
 		}
 	}
 	for i := range r.Report.Losses {
@@ -64,7 +65,7 @@ func (p *watchedPair) check(r *engine.Result, v *verdict.Verdict) error {
 		accounts = append(accounts, a)
 	}
 	for _, g := range p.missed(accounts) {
-		if err := errors.Join(g.checkBackfill(), g.checkReadable(), g.checkRollback(r, p.consumer.Group), p.checkWarning(g, v)); err != nil {
+		if err := errors.Join(g.checkListed(), g.checkBackfill(), g.checkReadable(), p.checkRollback(g, r), p.checkWarning(g, v)); err != nil {
 			return fmt.Errorf("it has missed offsets %d to %d, but %w", g.From, g.To-1, err)
 		}
 	}
@@ -75,7 +76,7 @@ func (p *watchedPair) check(r *engine.Result, v *verdict.Verdict) error {
 func (p *watchedPair) checkWarning(g missedRange, v *verdict.Verdict) error {
 	offset, isReadable := g.firstReadable()
 	i := slices.IndexFunc(g.accounts, func(a losses.Account) bool { return a.Readable.From <= offset && offset < a.Readable.To })
-	if !isReadable || i < 0 || v == nil || !p.sight.mustRead {
+	if !isReadable || i < 0 || v == nil || !p.sight.isNeeded {
 		return nil
 	}
 	a := g.accounts[i]
@@ -90,8 +91,13 @@ func (p *watchedPair) checkWarning(g missedRange, v *verdict.Verdict) error {
 	return nil
 }
 
-// mayBeMarkers is how many offsets at either end of a gap the exporter may take for transaction markers, as its manual says.
-const mayBeMarkers = 2
+// checkListed requires that some part of the gap is on an account.
+func (g missedRange) checkListed() error {
+	if !listsPartOf(g.accounts, g.From, g.To) {
+		return errors.New("none of them is listed")
+	}
+	return nil
+}
 
 // checkBackfill requires that the ranges to backfill cover the deleted part of the gap, and that their timestamps enclose them.
 func (g missedRange) checkBackfill() error {
@@ -132,14 +138,13 @@ func (g missedRange) checkReadable() error {
 	return nil
 }
 
-// checkRollback requires that a rollback which is called safe names a group whose unread records it would delete.
-func (g missedRange) checkRollback(r *engine.Result, group string) error {
-	topic := g.partition.Key.Topic
-	if _, found := g.firstReadable(); !found || r.Readers().IsExempt(group, topic) {
+// checkRollback requires that no rollback is called safe while a needed group can still read what it has missed.
+func (p *watchedPair) checkRollback(g missedRange, r *engine.Result) error {
+	if _, found := g.firstReadable(); !found || !p.sight.isNeeded {
 		return nil
 	}
 	for _, raise := range r.Raises {
-		if raise.Topic == topic && raise.Safe && !strings.Contains(raise.Message, "group "+group) {
+		if raise.Topic == p.consumer.Topic.Name && raise.Safe {
 			return fmt.Errorf("the notice says: %s", raise.Message)
 		}
 	}

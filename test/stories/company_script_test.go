@@ -70,6 +70,11 @@ func newCompanyScript(seed uint64) *companyScript {
 	if s.oneIn(4) {
 		s.drawVisitor()
 	}
+	for _, g := range s.groups {
+		if !g.role.isNeeded() {
+			s.add(g.unusedFrom, "retire %s", g.name)
+		}
+	}
 	if s.oneIn(2) {
 		s.add(s.moment(sim.Hour, week), "exporter restart without state")
 		s.add(s.moment(week, fortnight), "exporter restart without state")

@@ -98,6 +98,7 @@ func (e *exporter) start() {
 	e.starts++
 	e.collector = &sim.Collector{Cluster: e.cluster, Now: e.now, Large: e.large, ReadsFiles: e.readsFiles, ReadsDisks: e.readsDisks, LossRecords: e.lossRecords}
 	e.collector.Excluded, e.collector.WrapPredictor = e.excluded, e.wrap
+	e.out.check.hidden, e.out.check.needs.policy = e.excluded, e.policy
 	e.engine = e.collector.NewEngine()
 	if e.stateFile.Len() > 0 {
 		saved, _, err := statefile.Decode(bytes.NewReader(e.stateFile.Bytes()))

@@ -19,10 +19,10 @@ func TestInvalidOffsets(t *testing.T) {
 		s.exporter.polled = append(s.exporter.polled, func(r *engine.Result) {
 			for _, v := range r.Verdicts {
 				c := s.Consumer(v.Group, v.Topic)
-				if c != nil && v.Severity == alertconfig.Critical && !v.Requirement.Required() && v.Group != "stopped" {
+				if c != nil && v.Severity == alertconfig.Critical && !s.isRequired(c) && v.Group != "stopped" {
 					s.out.fail(fmt.Errorf("at %s, %s pages", clock(s.Elapsed()), v.Group))
 				}
-				if c != nil && v.FreshLoss && !v.Requirement.Required() && c.PassedDeleted == 0 && !c.IsOutOfRange() {
+				if c != nil && v.FreshLoss && !s.isRequired(c) && c.PassedDeleted == 0 && !c.IsOutOfRange() {
 					s.out.fail(fmt.Errorf("at %s, %s pages for a range in doubt", clock(s.Elapsed()), v.Group))
 				}
 			}

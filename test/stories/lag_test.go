@@ -10,7 +10,6 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/verdict"
 )
@@ -125,7 +124,7 @@ func (j *lagJudge) notePoll(r *engine.Result) {
 		if j.groups[c] == nil {
 			j.groups[c] = &lagFacts{partitions: make([]markerFacts, len(c.Topic.Partitions))}
 		}
-		if err := j.check(c, v, j.waitBeyondMarkers(c, v, r.Report)); err != nil && j.err == nil {
+		if err := j.check(c, v, j.waitBeyondMarkers(c)); err != nil && j.err == nil {
 			j.err = fmt.Errorf("at %s, %s %w", clock(j.Elapsed()), c.Group, err)
 		}
 	}
@@ -162,14 +161,12 @@ func (j *lagJudge) check(c *sim.Consumer, v *verdict.Verdict, certainWait model.
 }
 
 // waitBeyondMarkers returns the longest wait of a record that the exporter may not take for a marker.
-func (j *lagJudge) waitBeyondMarkers(c *sim.Consumer, v *verdict.Verdict, report *forecast.Report) (longest model.Millis) {
-	for i := v.From; i < v.To; i++ {
-		f := report.Pair(i)
-		if !f.Position.IsCommitted() {
+func (j *lagJudge) waitBeyondMarkers(c *sim.Consumer) (longest model.Millis) {
+	for i, p := range c.Topic.Partitions {
+		if !c.HasOffset(i) {
 			continue
 		}
-		p, facts := c.Topic.Partitions[f.Key.Partition], &j.groups[c].partitions[f.Key.Partition]
-		committed := c.CommittedOffset(int(f.Key.Partition))
+		facts, committed := &j.groups[c].partitions[i], c.CommittedOffset(i)
 		if committed != facts.committed || j.Now == j.newAt {
 			*facts = markerFacts{committed: committed, end: committed, committedAt: j.Now}
 		}

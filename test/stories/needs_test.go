@@ -8,6 +8,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/test/helpers/sim"
 )
 
@@ -19,10 +20,12 @@ type needs struct {
 	retired, deleted map[*sim.Consumer]bool
 	// entries are those of the overrides that set required, in their order.
 	entries []requiredEntry
+	// policy is that of the running protect, or nil.
+	policy *policy.Policy
 }
 
 type requiredEntry struct {
-	group, topic *regexp.Regexp
+	group, topic names
 	required     bool
 }
 
@@ -33,11 +36,14 @@ func newNeeds(c *sim.Cluster) *needs {
 // isNeeded reports whether a consumer needs its records now. Each does, unless the story says otherwise.
 func (s *story) isNeeded(c *sim.Consumer) bool { return s.out.check.needs.isNeeded(c) }
 
+// isRequired reports whether the story's overrides or policy say that a consumer must read.
+func (s *story) isRequired(c *sim.Consumer) bool { return s.out.check.needs.isRequired(c) }
+
 func (n *needs) isNeeded(c *sim.Consumer) bool { return !n.retired[c] && !n.isReleased(c) }
 
 // isReleased reports whether the exporter can know that a consumer needs nothing, from the overrides or from Kafka.
 func (n *needs) isReleased(c *sim.Consumer) bool {
-	if required, isSet := n.override(c); isSet {
+	if required, isSet := n.operatorSays(c); isSet {
 		return !required
 	}
 	isDeleted := n.deleted[c] && c.Offsets == nil && !c.Running
@@ -48,14 +54,23 @@ func (n *needs) isReleased(c *sim.Consumer) bool {
 // toolName matches the group IDs that Kafka's tools and ksqlDB's transient queries generate.
 var toolName = regexp.MustCompile(`^((console|perf)-(consumer-\d+|share-consumer)|test-group-\d{13}|_confluent-ksql-.*transient_.*)$`)
 
-// override returns the value of required in the first entry that matches a consumer.
-func (n *needs) override(c *sim.Consumer) (required, isSet bool) {
+// isRequired reports whether the operator has said that a consumer must read.
+func (n *needs) isRequired(c *sim.Consumer) bool {
+	required, _ := n.operatorSays(c)
+	return required
+}
+
+// operatorSays returns the value of required in the first entry that matches a consumer. A group that the policy of protect
+// names is required, unless an entry exempts it by name.
+func (n *needs) operatorSays(c *sim.Consumer) (required, isSet bool) {
+	isProtected := n.policy != nil && n.policy.NamesLiterally(c.Group, c.Topic.Name)
 	for _, e := range n.entries {
-		if e.group.MatchString(c.Group) && e.topic.MatchString(c.Topic.Name) {
+		yieldsToPolicy := isProtected && !slices.Contains(e.group.patterns, c.Group)
+		if e.group.MatchString(c.Group) && e.topic.MatchString(c.Topic.Name) && !yieldsToPolicy {
 			return e.required, true
 		}
 	}
-	return false, false
+	return isProtected, isProtected
 }
 
 // readOverrides takes in the text of an overrides file that the exporter has accepted.
@@ -74,14 +89,20 @@ func (n *needs) readOverrides(text string) error {
 	n.entries = nil
 	for _, e := range file.Overrides {
 		if e.Required != nil {
-			n.entries = append(n.entries, requiredEntry{wholeName(e.Group), wholeName(e.Topic), *e.Required})
+			n.entries = append(n.entries, requiredEntry{namesIn(e.Group), namesIn(e.Topic), *e.Required})
 		}
 	}
 	return nil
 }
 
-// wholeName compiles a pattern or a list of patterns. A missing one matches every name.
-func wholeName(node yaml.Node) *regexp.Regexp {
+// names matches the whole of a name against some patterns.
+type names struct {
+	*regexp.Regexp
+	patterns []string
+}
+
+// namesIn compiles a pattern or a list of patterns. A missing one matches every name.
+func namesIn(node yaml.Node) names {
 	patterns := []string{node.Value}
 	for _, item := range node.Content {
 		patterns = append(patterns, item.Value)
@@ -90,7 +111,7 @@ func wholeName(node yaml.Node) *regexp.Regexp {
 	if len(patterns) == 0 {
 		patterns = []string{".*"}
 	}
-	return regexp.MustCompile("^(?:" + strings.Join(patterns, "|") + ")$")
+	return names{regexp.MustCompile("^(?:" + strings.Join(patterns, "|") + ")$"), patterns}
 }
 
 // retire tells the judge that a group needs no more records. It changes nothing in the cluster.

@@ -49,7 +49,9 @@ func (t *truthCheck) checkPages(r *engine.Result) {
 			return slices.ContainsFunc(v.Alerts, func(a verdict.Alert) bool { return a.Decision.Paging == paging })
 		}
 		p, pages := t.pages[c], v.Severity == alertconfig.Critical
-		p.isOwed = v.Requirement.Required() && !pages && !says(verdict.NoPageByOverrides) && !says(verdict.NoPageByPolicy)
+		// A group for which protect has raised a retention is owed a page too, even if only a pattern covers it.
+		isRequired := t.needs.isRequired(c) || r.Protection.Protects(c.Group, v.Topic) && !t.needs.isReleased(c)
+		p.isOwed = isRequired && !pages && !says(verdict.NoPageByOverrides) && !says(verdict.NoPageByPolicy)
 		// An expiry has done no harm if the consumer has started before any poll saw it, and has skipped nothing.
 		hasResumedUnharmed := c.Running && c.Speed > 0 && c.Missed == p.missed && !c.IsOutOfRange()
 		if p.hasLost && p.isOwed && !hasResumedUnharmed {

@@ -143,7 +143,9 @@ func (s *retentionScript) drawOtherGroups() {
 	s.hasRetired = s.oneIn(5)
 	if s.hasRetired {
 		s.describe("group retired orders")
-		s.add(s.moment(0, s.askAt), "stop retired")
+		at := s.moment(0, s.askAt)
+		s.add(at, "stop retired")
+		s.add(at, "retire retired")
 	}
 	if s.oneIn(4) {
 		s.describe("group replayer orders")

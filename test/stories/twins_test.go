@@ -142,7 +142,7 @@ func playTwin(text string) *twin {
 			if played.groups[c.Group] == nil {
 				played.groups[c.Group] = &severities{deletedAt: model.UnlimitedAge}
 			}
-			played.groups[c.Group].note(c, r, s.Elapsed())
+			played.groups[c.Group].note(s, c, r)
 		}
 	})
 	played.story, played.err = s.play(text)
@@ -189,8 +189,8 @@ type polledSeverity struct {
 // period is the time from one poll to another, including both.
 type period struct{ from, to model.Millis }
 
-func (s *severities) note(c *sim.Consumer, r *engine.Result, now model.Millis) {
-	v := verdictOf(r, c.Group)
+func (s *severities) note(played *story, c *sim.Consumer, r *engine.Result) {
+	v, now := verdictOf(r, c.Group), played.Elapsed()
 	hasAlert := func(name verdict.AlertName) bool {
 		return slices.ContainsFunc(v.Alerts, func(a verdict.Alert) bool { return a.Name == name && a.Reason == "" })
 	}
@@ -208,8 +208,8 @@ func (s *severities) note(c *sim.Consumer, r *engine.Result, now model.Millis) {
 	if c.IsOutOfRange() {
 		s.deletedAt = min(s.deletedAt, now)
 	}
-	s.isRequired = s.isRequired || v.Requirement.Required()
-	s.wasVisitor = s.wasVisitor || verdict.GroupOf(&v).IsVisitor
+	s.isRequired = s.isRequired || played.isRequired(c)
+	s.wasVisitor = s.wasVisitor || !s.isRequired && played.out.check.hasOnlyVisited(c)
 	for i, offset := range c.Offsets {
 		unread := c.Topic.Partitions[i].Log.End() - offset
 		isHung := c.Running && c.Speed == 0 && !c.HasOffset(i)

@@ -55,7 +55,7 @@ func (s *story) checkRunningGroupIsQuiet(r *engine.Result) error {
 func (s *story) checkNoPageForDoubt(r *engine.Result) error {
 	for _, v := range r.Verdicts {
 		c := s.Consumer(v.Group, v.Topic)
-		if c == nil || !v.FreshLoss || v.Requirement.Required() {
+		if c == nil || !v.FreshLoss || s.isRequired(c) {
 			continue
 		}
 		missedDeleted := c.PassedDeleted > 0 || c.IsOutOfRange() || c.Missed > 0 && hasDeletedRange(r, v.Group)

@@ -39,6 +39,12 @@ func (p *Partition) Timestamp(offset model.Offset) model.Instant {
 	return p.batches[next-1].Timestamp
 }
 
+// Arrival returns when an offset was written, even if Kafka has deleted it.
+func (p *Partition) Arrival(offset model.Offset) model.Instant {
+	next := sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset > offset })
+	return p.batches[next-1].arrived
+}
+
 // InOrder reports whether the offsets [from, to) have no marker, and the timestamps up to them never fall.
 func (p *Partition) InOrder(from, to model.Offset) bool {
 	for i := 1; i < len(p.batches) && p.batches[i].Offset < to; i++ {
