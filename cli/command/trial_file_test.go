@@ -45,13 +45,22 @@ func readTrialText(t *testing.T, text string) ([]command.Trial, []string, error)
 	return command.ReadTrialFile(path)
 }
 
+// topicsAndChanges prints the fields of some trials that a file can set.
+func topicsAndChanges(trials []command.Trial) string {
+	var texts []string
+	for _, trial := range trials {
+		texts = append(texts, fmt.Sprintf("{%s %v}", trial.Topic, trial.Changes))
+	}
+	return fmt.Sprint(texts)
+}
+
 func TestReadTrialFile(t *testing.T) {
 	for name, c := range trialFiles {
 		windows := "\ufeff" + strings.ReplaceAll(c.text, "\n", "\r\n")
 		utf16 := "\xff\xfe" + strings.Join(strings.Split(c.text, ""), "\x00") + "\x00"
 		for _, text := range []string{c.text, windows, utf16} {
 			trials, notes, err := readTrialText(t, text)
-			if err != nil || fmt.Sprint(trials) != c.trials || !strings.Contains(fmt.Sprint(notes), c.note) || c.note == "" && len(notes) > 0 {
+			if err != nil || topicsAndChanges(trials) != c.trials || !strings.Contains(fmt.Sprint(notes), c.note) || c.note == "" && len(notes) > 0 {
 				t.Errorf("%s: have %v, %q, %v", name, trials, notes, err)
 			}
 		}
