@@ -18,8 +18,23 @@ import (
 	"kafka-retention-exporter/test/helpers/sim"
 )
 
-// whatIf does what whatif --from does.
-func (s *story) whatIf(topic string, settings ...string) answers.WhatIf {
+const acceptLossFlag = "--accept-loss="
+
+// cutAcceptLoss separates the groups of --accept-loss=GROUP from the other arguments of whatif or rollback.
+func cutAcceptLoss(args []string) (groups, others []string) {
+	for _, arg := range args {
+		if group, isAccepted := strings.CutPrefix(arg, acceptLossFlag); isAccepted {
+			groups = append(groups, group)
+		} else {
+			others = append(others, arg)
+		}
+	}
+	return groups, others
+}
+
+// whatIf does what whatif --from does. Each argument is a setting, or --accept-loss=GROUP.
+func (s *story) whatIf(topic string, args ...string) answers.WhatIf {
+	accepted, settings := cutAcceptLoss(args)
 	changes, err := query.ParseChanges(settings)
 	s.out.fail(err)
 	e := s.exporter
@@ -32,13 +47,14 @@ func (s *story) whatIf(topic string, settings ...string) answers.WhatIf {
 		return e.collector.LookUp(ctx, now, batch)
 	}
 	logs := &query.LogReader{Engine: func() *engine.Engine { return e.engine }, Lookup: lookup, Timeout: time.Hour, SegmentsTimeout: time.Hour}
-	outcome := query.WhatIf(context.Background(), e.engine.Last(), s.Now, logs, advice.Question{Topic: topic, Changes: changes, Factor: query.DefaultFactor})
+	question := advice.Question{Topic: topic, Changes: changes, Factor: query.DefaultFactor, AcceptLoss: accepted}
+	outcome := query.WhatIf(context.Background(), e.engine.Last(), s.Now, logs, question)
 	return answers.NewWhatIf([]advice.Outcome{outcome}, query.DefaultFactor)
 }
 
 // printWhatIf also requires that whatif accepts the smallest limits that it names.
 func (s *story) printWhatIf(args []string) error {
-	answer := s.whatIf(args[0], args[1])
+	answer := s.whatIf(args[0], args[1:]...)
 	outcome := answer.Topics[0]
 	s.out.addf("whatif exits with %d", answer.Exit)
 	for _, loss := range outcome.Losing {
@@ -48,7 +64,7 @@ func (s *story) printWhatIf(args []string) error {
 		s.out.addf("whatif: %s", note)
 	}
 	named := fmt.Sprintf("retention.ms=%d,retention.bytes=%d", outcome.Smallest.RetentionMs.Or(-1), outcome.Smallest.RetentionBytes.Or(-1))
-	if s.whatIf(args[0], named).Exit != answers.ExitSafe {
+	if s.whatIf(args[0], append([]string{named}, args[2:]...)...).Exit != answers.ExitSafe {
 		return fmt.Errorf("whatif names %s, and does not accept it", named)
 	}
 	return nil

@@ -17,22 +17,56 @@ import (
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
-// beginRollback is the command rollback of a story. The story goes on while it waits.
-func (s *story) beginRollback(args []string) error {
-	var scope rollback.Scope
+// rollbackScope reads the arguments of rollback.
+func rollbackScope(args []string) (scope rollback.Scope, _ error) {
+	scope.AcceptLoss, args = cutAcceptLoss(args)
 	for _, arg := range args {
 		switch topic, isTopic := strings.CutPrefix(arg, "--topic="); {
 		case isTopic:
 			scope.Topics = append(scope.Topics, topic)
 		case arg == "--all":
 		case strings.HasPrefix(arg, "-"):
-			return fmt.Errorf("rollback does not take %q", arg)
+			return scope, fmt.Errorf("rollback does not take %q", arg)
 		default:
 			scope.Group = arg
 		}
 	}
-	s.begin(func(wait func(model.Millis)) { s.rollback(scope, wait) })
-	return nil
+	return scope, nil
+}
+
+// beginRollback is the command rollback of a story. The story goes on while it waits.
+func (s *story) beginRollback(args []string) error {
+	scope, err := rollbackScope(args)
+	if err == nil {
+		s.begin(func(wait func(model.Millis)) { s.rollback(scope, wait) })
+	}
+	return err
+}
+
+// previewRollback does what rollback does without --execute.
+func (s *story) previewRollback(scope rollback.Scope) rollback.Result {
+	return rollback.Preview(context.Background(), rollbackWorld{recoverWorld{story: s}}.raises, scope)
+}
+
+// printDryRollback is the command rollback-dry of a story.
+func (s *story) printDryRollback(args []string) error {
+	scope, err := rollbackScope(args)
+	if err != nil {
+		return err
+	}
+	report := answers.RollbackReport{Result: s.previewRollback(scope), ShowsCommands: len(scope.AcceptLoss) > 0}
+	report.ExecuteCommand = "rollback " + strings.Join(args, " ") + " --execute"
+	var text strings.Builder
+	err = report.Print(&text, func() {
+		for _, failure := range report.ErrorsToPrint() {
+			fmt.Fprintln(&text, failure)
+		}
+	})
+	for _, line := range strings.FieldsFunc(text.String(), func(r rune) bool { return r == '\n' }) {
+		s.out.addf("rollback-dry: %s", shorten.Replace(line))
+	}
+	s.out.addf("rollback-dry exits with %d", report.Exit())
+	return err
 }
 
 // rollback does what rollback --execute does, and prints its progress and its outcome.
