@@ -54,6 +54,7 @@ func (j *judge) addUnread(f *forecast.Pair, records unread.Records, hasOffsets b
 	hasUnread := records.From < f.Log.End.Or(records.From+1)
 	isOverdue := hasUnread && !f.Backlog.CommitIsNotDue
 	lacksCommit := records.Reason == unread.Uncommitted || records.Reason == unread.InUse && records.From < records.MustFrom
+	mayLeaveRecords := records.Reason == unread.MayBeMarkers && isOverdue && !IsJobOnSchedule(f, now)
 	switch kind, seemsRetired := kindOfRetired[records.Reason]; {
 	case seemsRetired && hasUnread:
 		j.Found.Add(kind, group)
@@ -63,7 +64,9 @@ func (j *judge) addUnread(f *forecast.Pair, records unread.Records, hasOffsets b
 		j.Found.Add(objection.Uncommitted, group)
 	case lacksCommit && isOverdue && (j.Asker != Protect || j.Covers(group)):
 		j.Found.Add(objection.PartlyCommitted, group)
-	case records.Reason == unread.MayBeMarkers && isOverdue && !IsJobOnSchedule(f, now):
+	case mayLeaveRecords && f.Backlog.Markers == forecast.LikelyMarkers:
+		j.Found.Add(objection.RequiredAtMarkers, group)
+	case mayLeaveRecords:
 		j.Found.Add(objection.MayBeMarkers, group)
 	}
 	waitsForRun := f.State == model.Known(forecast.Batch) && f.Lag().Or(0) > 0
@@ -128,10 +131,19 @@ func (j *judge) addSkips() {
 			continue
 		case j.Readers.WarnsOfSkip(loss):
 			j.Found.Add(objection.Skipped, loss.Group)
-		case loss.UnreadInLog().Len() > 0 && !loss.ReadByOverride:
+		case loss.UnreadInLog().Len() == 0 || loss.ReadByOverride:
+			continue
+		case loss.IsExplainedByEarliest() && !j.neverJoined(loss.Group):
 			j.Found.Add(objection.MayHaveSkipped, loss.Group)
+		default:
+			j.Found.Add(objection.SkipInDoubt, loss.Group)
 		}
 	}
+}
+
+// neverJoined reports whether a group only stores commits. Its consumer may take its offsets from elsewhere.
+func (j *judge) neverJoined(group string) bool {
+	return slices.ContainsFunc(j.Forecasts.Pairs, func(f forecast.Pair) bool { return f.Key.Group == group && f.Standing.NeverJoined })
 }
 
 // IsJobOnSchedule reports whether a group runs at regular times, is not overdue, and loses nothing before its next run.

@@ -33,6 +33,8 @@ func (fc *forecaster) addEvidence(e *readers.Entry, f *Pair) {
 	hasMember := f.Lag().Or(0) <= threshold.MaxMarkers && g.HasMembers() && g.Assigned.Has(fc.Key)
 	f.Backlog.Markers = e.Pair.Markers(fc.State, hasMember)
 	if f.Backlog.Markers != NoMarkers || f.Status == StatusRemainder {
-		f.Backlog.CommitIsNotDue = !pairstate.ConsumersLeft(g) && fc.unreadFrom(f.Position.Offset).recent
+		cameAfter, sawArrival := fc.State.Log().HighWatermarks().Before(int64(f.Position.Offset) + 1)
+		haveJustCome := sawArrival && fc.Now.Sub(cameAfter) <= CommitLagAge
+		f.Backlog.CommitIsNotDue = !pairstate.ConsumersLeft(g) && (haveJustCome || fc.unreadFrom(f.Position.Offset).recent)
 	}
 }

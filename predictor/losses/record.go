@@ -124,6 +124,14 @@ func (r *Record) Uncertain() bool {
 	return (r.TopicDeleted || r.Unwatched || r.NeverCommitted) && r.Lost == 0
 }
 
+// IsExplainedByEarliest reports whether a consumer that joins its group with auto.offset.reset=earliest has surely read the jump.
+// That setting does not explain a counted skip, an offset from another cluster, or deleted offsets that it may have missed.
+func (r *Record) IsExplainedByEarliest() bool {
+	deletedInDoubt := r.Uncertain() && r.Deleted.Len() > 0
+	isOnlyInDoubt := r.Skipped.Len() == 0 && r.JumpedTo > 0
+	return (r.MaybeRead && !r.BeyondEnd || isOnlyInDoubt) && !deletedInDoubt && !r.External
+}
+
 // OnlyListed reports whether the record moves no counter and raises no alert: it has only offsets that are in doubt without
 // a sign of a skip, or that were deleted after the expiry of a group that has not returned.
 func (r *Record) OnlyListed() bool {

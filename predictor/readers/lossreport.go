@@ -88,7 +88,7 @@ func (rs *Set) Losses(now model.Instant) []losses.Record {
 // reportLoss returns a copy of a record with the fields that only a Report has. It also tightens the stored timestamps, and
 // notes whether the record is closed.
 func (rs *Set) reportLoss(stored *losses.Record, now model.Instant) losses.Record {
-	stored.ReadByOverride = rs.isReadByOverride(stored)
+	stored.ReadByOverride = stored.IsExplainedByEarliest() && rs.startsAtEarliest(stored.Key().Reader())
 	r := *stored
 	if part := rs.partitionOf(r.Key(), r.TopicID); part != nil {
 		rs.compareWithLog(&r, part, now)
@@ -102,13 +102,6 @@ func (rs *Set) reportLoss(stored *losses.Record, now model.Instant) losses.Recor
 	}
 	stored.ToTime, stored.UnreadToTime, stored.ClosedAt = r.ToTime, r.UnreadToTime, r.ClosedAt
 	return r
-}
-
-func (rs *Set) isReadByOverride(r *losses.Record) bool {
-	deletedInDoubt := r.Uncertain() && r.Deleted.Len() > 0
-	isExplained := !r.External && pairstate.EarliestExplains(r.MaybeRead, r.BeyondEnd, deletedInDoubt)
-	isOnlyInDoubt := r.Skipped.Len() == 0 && r.JumpedTo > 0 && !deletedInDoubt && !r.External
-	return (isExplained || isOnlyInDoubt) && rs.startsAtEarliest(r.Key().Reader())
 }
 
 // isWatchedElsewhere reports whether a partition that was not polled still exists, as when its leader has left a sidecar.

@@ -11,7 +11,9 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/objection"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // Summary writes, for each topic, one row per group that would lose records. Topics and groups are
@@ -31,6 +33,7 @@ func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 		p.section()
 		p.table([]string{"LOSES", "TIME LEFT", "RECORDS AT MOST", "SIZE", "WHERE"}, rows)
 		p.section()
+		o.writeCures(p)
 		p.linef("Safe: %s", cmp.Or(human.List(o.Safe, maxNames), "no group"))
 		var deadlines []string
 		for _, losses := range lossesByGroup(o.Pending) {
@@ -50,6 +53,21 @@ func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 	}
 	writeNewTopics(p, human.List(newTopics, maxNames))
 	return p.finish(a.verdict())
+}
+
+// writeCures says what clears the losses of the groups that must read. Any other loss has its line in Unsure.
+func (o Outcome) writeCures(p *printer) {
+	var all objection.List
+	for _, l := range o.Losing {
+		if l.isByHabit() {
+			all.Add(objection.LosesBySchedule, l.Group)
+		} else if l.isOfReader() {
+			all.Add(objection.Loses, l.Group)
+		}
+	}
+	for _, text := range wording.Objections(slices.Concat(all.Of(objection.LosesBySchedule), all.Of(objection.Loses)), maxNames) {
+		p.linef("Not safe: %s.", text.Explained("whatif"))
+	}
 }
 
 // splitNew returns the outcomes of the topics that are not new, and the names of the others.

@@ -9,36 +9,38 @@ type Kind uint8
 
 // These are the values of a Kind.
 const (
-	Visitor         Kind = iota // The group has read only briefly, and has left records unread.
-	Abandoned                   // The group seems abandoned, and has left records unread.
-	Left                        // The group has left the topic with unread records.
-	Replaced                    // The group was replaced with a backlog.
-	LosesBySchedule             // The group's period or usual lag is too long for the limits.
-	Loses                       // The group would lose records within the asker's horizon.
-	Skipped                     // The group has probably skipped records that it can still read.
-	WouldAlert                  // The group would have an alert.
-	Stopped                     // The group has unread records and does not read.
-	Expired                     // The group's offsets have expired before unread records.
-	Remembered                  // The same holds, and the group has no forecast any longer.
-	RequiredAbsent              // The group is required, and its offsets are gone.
-	Uncommitted                 // The group has committed no offset on the topic, which holds records.
-	PartlyCommitted             // The group has offsets on the topic, but none on a partition that holds records.
-	MayHaveSkipped              // The group has read or skipped a range, and Kafka does not show which.
-	MayBeMarkers                // The group leaves a few offsets unread, which may be records.
-	MayReturn                   // The group seems retired, and has nothing to read yet.
-	LocalLimit                  // The brokers would reject the limits.
-	OnlyPart                    // Other exporters watch a part of the topic.
-	Unseen                      // An input for the whole topic is missing.
-	Unreadable                  // The group's offsets cannot be read.
-	LagUnknown                  // The poll has not read the group's lag.
-	SizeUnknown                 // The group is behind on a log of unknown size.
-	NoForecast                  // The group is far behind, and has no forecast.
-	HabitInDoubt                // The group's past lags or pauses leave a doubt.
-	RepeatedOutages             // The group's lag has been too large more than once, perhaps by accident.
-	Unverified                  // A broker may not follow Apache Kafka's retention rules.
-	Absent                      // The group was at risk, and its offsets are gone.
-	Joining                     // The group has members, and may be about to read the topic.
-	Settling                    // An objection has ended only lately.
+	Visitor           Kind = iota // The group has read only briefly, and has left records unread.
+	Abandoned                     // The group seems abandoned, and has left records unread.
+	Left                          // The group has left the topic with unread records.
+	Replaced                      // The group was replaced with a backlog.
+	LosesBySchedule               // The group's period or usual lag is too long for the limits.
+	Loses                         // The group would lose records within the asker's horizon.
+	Skipped                       // The group has probably skipped records that it can still read.
+	WouldAlert                    // The group would have an alert.
+	Stopped                       // The group has unread records and does not read.
+	Expired                       // The group's offsets have expired before unread records.
+	Remembered                    // The same holds, and the group has no forecast any longer.
+	RequiredAbsent                // The group is required, and its offsets are gone.
+	Uncommitted                   // The group has committed no offset on the topic, which holds records.
+	PartlyCommitted               // The group has offsets on the topic, but none on a partition that holds records.
+	MayHaveSkipped                // The group has read or skipped a range, and Kafka does not show which.
+	SkipInDoubt                   // The same holds, and auto.offset.reset would not settle it.
+	MayBeMarkers                  // The group leaves a few offsets unread, which may be records.
+	RequiredAtMarkers             // The same holds for a required group that runs, and is probably just before markers.
+	MayReturn                     // The group seems retired, and has nothing to read yet.
+	LocalLimit                    // The brokers would reject the limits.
+	OnlyPart                      // Other exporters watch a part of the topic.
+	Unseen                        // An input for the whole topic is missing.
+	Unreadable                    // The group's offsets cannot be read.
+	LagUnknown                    // The poll has not read the group's lag.
+	SizeUnknown                   // The group is behind on a log of unknown size.
+	NoForecast                    // The group is far behind, and has no forecast.
+	HabitInDoubt                  // The group's past lags or pauses leave a doubt.
+	RepeatedOutages               // The group's lag has been too large more than once, perhaps by accident.
+	Unverified                    // A broker may not follow Apache Kafka's retention rules.
+	Absent                        // The group was at risk, and its offsets are gone.
+	Joining                       // The group has members, and may be about to read the topic.
+	Settling                      // An objection has ended only lately.
 
 	// Kinds is the number of kinds.
 	Kinds

@@ -43,6 +43,11 @@ var objectionTexts = [objection.Kinds]struct{ clause, cure string }{
 		"Kafka does not show whether GROUPS read or skipped some records",
 		"The status page lists them. If the consumers use earliest, set auto_offset_reset: earliest in the overrides.",
 	},
+	objection.SkipInDoubt: {"GROUPS may have passed over some records, whatever auto.offset.reset is", "The status page lists them."},
+	objection.RequiredAtMarkers: {
+		"the last unread offsets of required GROUPS are probably transaction markers, but may be records",
+		"Only a sidecar can tell. Check that no consumer hangs.",
+	},
 	objection.MayBeMarkers:    {"the last unread offsets of GROUPS may be transaction markers, or records", "Start or restart the consumers."},
 	objection.MayReturn:       {"the consumers of GROUPS seem to be gone, so no page would come before a later loss", ifRetired},
 	objection.LocalLimit:      {"DETAIL", "Lower that local limit first, or set it to -2."},

@@ -52,17 +52,10 @@ func doubtOf(r *losses.Record, doubt losses.Doubt, neverJoined bool) term {
 		return externalTerm
 	case r.ReadByOverride && !r.Rewound:
 		return overrideTerm
-	case doubt == losses.DoubtReadOrSkipped && overrideWouldSettle(r, neverJoined):
+	case doubt == losses.DoubtReadOrSkipped && r.IsExplainedByEarliest() && !neverJoined && !r.Rewound:
 		return earliestTerm
 	}
 	return doubtTerms[doubt]
-}
-
-// overrideWouldSettle reports whether auto_offset_reset: earliest would give the overrideTerm to a loss that was read or skipped.
-// It follows the predictor's rule for ReadByOverride.
-func overrideWouldSettle(r *losses.Record, neverJoined bool) bool {
-	isExplained := r.Skipped.Len() == 0 || r.MaybeRead && !r.BeyondEnd
-	return isExplained && !neverJoined && !r.Rewound
 }
 
 // termsOf returns the columns in which some row has records, and then the rows' doubts.

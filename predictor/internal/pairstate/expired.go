@@ -254,11 +254,5 @@ func (q *Pair) pagesForSkipped(loss Loss) bool {
 // hasReadByOverride reports whether the operator's word on auto.offset.reset settles the doubt of a loss.
 func (q *Pair) hasReadByOverride(loss Loss) bool {
 	deletedInDoubt := loss.Unwatched && loss.From < loss.To
-	return q.rare().startsAtEarliest && EarliestExplains(loss.MaybeRead, loss.Why.WasBeyondEnd(), deletedInDoubt)
-}
-
-// EarliestExplains reports whether a consumer with auto.offset.reset=earliest has surely read a range. That setting does not
-// explain a counted skip, an offset from another cluster, or deleted offsets that it may have missed.
-func EarliestExplains(maybeRead, wasBeyondEnd, deletedInDoubt bool) bool {
-	return maybeRead && !wasBeyondEnd && !deletedInDoubt
+	return q.rare().startsAtEarliest && loss.MaybeRead && !loss.Why.WasBeyondEnd() && !deletedInDoubt
 }
