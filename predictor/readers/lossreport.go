@@ -188,6 +188,10 @@ func (rs *Set) standingOf(r *losses.Record, log *history.Log) (atGap, unfollowed
 // that which the log gives now. An unknown bound is 0.
 func latestTimestamp(log *history.Log, offset model.Offset, earlier model.Instant) model.Instant {
 	_, exclusive := log.Times().Newest(offset)
+	// A lookup that returns the first record says nothing about the offsets before it, which may have no record left.
+	if first, found := log.Times().FirstPoint(); found && first.Offset > offset && exclusive.IsKnown() {
+		exclusive = model.Known(max(exclusive.Or(0), first.Timestamp+1))
+	}
 	if below, known := exclusive.Get(); known && (earlier == 0 || below <= earlier) {
 		return below - 1
 	}
