@@ -18,7 +18,7 @@ import (
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/query/answers"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -36,7 +36,7 @@ func (c *commandLine) recoverFlags() {
 	cmd.Flag("from", "Take the plan from the exporter at this URL, such as http://localhost:10059. Without it, the plan comes from the brokers and is partial.").StringVar(&c.query.from)
 	cmd.Flag("execute", "Carry out the plan. This needs the brokers and an administrator's login.").BoolVar(&r.execute)
 	cmd.Flag("rewind", "Also move the group back to records that it has skipped. It then reads the records after them twice.").BoolVar(&r.options.Rewind)
-	cmd.Flag("auto-offset-reset", "The consumers' auto.offset.reset, earliest or latest, if an offset depends on it and no override gives it.").SetValue(oneOf(textInto(&r.options.AutoOffsetReset), verdict.Earliest, verdict.Latest))
+	cmd.Flag("auto-offset-reset", "The consumers' auto.offset.reset, earliest or latest, if an offset depends on it and no override gives it.").SetValue(oneOf(textInto(&r.options.AutoOffsetReset), plan.Earliest, plan.Latest))
 	cmd.Flag("ignore-disk", "Raise retentions although the brokers do not report their free disk space.").BoolVar(&r.options.IgnoreDisk)
 	cmd.Flag("detail", "List every topic and partition in the tables.").BoolVar(&c.query.detail)
 	cmd.Flag("output", "Output format: table or json.").Default("table").SetValue(oneOf(textInto(&c.query.output), "table", "json"))

@@ -20,6 +20,7 @@ import (
 	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -157,7 +158,7 @@ func TestRecoverRefusesAnExporterWithoutAnAnswerAboutTheStart(t *testing.T) {
 
 func TestDryRunPrintsTheWholeCommandForANameLikeAFlag(t *testing.T) {
 	answer := answerFor("-dash")
-	answer.Offsets = []answers.RecoveryOffset{{Topic: "orders", Reason: verdict.OffsetExpired}}
+	answer.Offsets = []answers.RecoveryOffset{{Topic: "orders", Reason: plan.OffsetExpired}}
 	_, out, _ := runCLI(t, "recover", serveAnswer(t, answer), "--", "-dash")
 	if !strings.HasSuffix(lastLine(out), " --execute -- -dash") {
 		t.Errorf("the last line is %q", lastLine(out))
@@ -165,9 +166,9 @@ func TestDryRunPrintsTheWholeCommandForANameLikeAFlag(t *testing.T) {
 }
 
 func TestDryRunsAddTheLoginThatTheClusterNeeds(t *testing.T) {
-	plan := verdict.GroupPlan{Group: "billing", At: 1000, Expiry: model.Known(model.Forever)}
-	forRecover := answers.NewRecovery(&plan, &model.Snapshot{Started: 1000, Secured: true}, 30_000, 2000)
-	forRecover.Offsets = []answers.RecoveryOffset{{Topic: "orders", Reason: verdict.OffsetExpired}}
+	groupPlan := verdict.GroupPlan{Group: "billing", At: 1000, Expiry: model.Known(model.Forever)}
+	forRecover := answers.NewRecovery(&groupPlan, &model.Snapshot{Started: 1000, Secured: true}, 30_000, 2000)
+	forRecover.Offsets = []answers.RecoveryOffset{{Topic: "orders", Reason: plan.OffsetExpired}}
 	restore := raised.Restore{Topic: "orders"}
 	restore.Limits[0] = raised.Limit{Raised: true, Present: topicconfig.NewSetting(2000, false), Old: topicconfig.NewSetting(1000, false)}
 	forRollback := answers.NewRollback(rollback.Raises{PollStarted: 1000, Now: 2000, NeedsLogin: true, Restores: []raised.Restore{restore}})
@@ -205,7 +206,7 @@ func TestRecoverKeepsNamesAsText(t *testing.T) {
 	const name = "a\x1b[2J\nb\t$(c)"
 	answer := answerFor(name)
 	answer.Raises = []answers.RecoveryRaise{{Topic: name, Age: answers.RecoveryLimit{From: 1000, To: 2000}, Shrunk: true}}
-	answer.Offsets = []answers.RecoveryOffset{{Topic: name, Reason: verdict.OffsetExpired}, {Topic: "t", Reason: name}}
+	answer.Offsets = []answers.RecoveryOffset{{Topic: name, Reason: plan.OffsetExpired}, {Topic: "t", Reason: name}}
 	answer.Causes = []answers.RecoveryCause{{Topics: []string{name}, Why: name, Remedy: name}}
 	answer.Backfill = []answers.RecoveryBackfill{{Topic: name}}
 	answer.Partial = []answers.RecoveryGap{{Reason: name, Topics: []string{name}}}

@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // ErrNoPoll means that there is no plan, because no poll has reached a broker yet.
@@ -17,14 +18,14 @@ func (r *Result) GroupPlan(group string) (verdict.GroupPlan, error) {
 	if r.Report == nil {
 		return verdict.GroupPlan{}, ErrNoPoll
 	}
-	plan, err := r.Planner().Plan(group)
+	p, err := r.Planner().Plan(group)
 	if err != nil {
-		return plan, fmt.Errorf("no plan for the group %s: %w", human.ShellQuote(human.Escape(group)), err)
+		return p, fmt.Errorf("no plan for the group %s: %w", human.ShellQuote(human.Escape(group)), err)
 	}
 	if r.LastPollFailed() {
-		plan.AddGap(verdict.StalePoll)
+		p.AddGap(plan.StalePoll)
 	}
-	return plan, nil
+	return p, nil
 }
 
 // LastPollFailed reports whether the last poll reached no broker, or read no offsets.
@@ -46,9 +47,9 @@ func (r *Result) verdictInput() verdict.Input {
 		raised[i] = r.Raises[i].Topic
 	}
 	return verdict.Input{
-		Snapshot: r.Snapshot, Report: r.Report, Part: r.Part, Settings: r.Settings, Lowered: r.lowered, Raised: raised,
-		EndedRaises: r.endedRaises, Poll: r.Interval, MaxAge: r.MaxAge,
-		// These say which groups protect looks after, what it will do for them, and which retentions it has raised.
-		Protected: r.Protection.Protects, Cover: r.Protection.CoverOf, Extensions: r.Protection.Extensions(),
+		Snapshot: r.Snapshot, Report: r.Report, Part: r.Part, Settings: r.Settings, Poll: r.Interval, MaxAge: r.MaxAge,
+		Changes: plan.Changes{Extensions: r.Protection.Extensions(), Lowered: r.lowered, Raised: raised, EndedRaises: r.endedRaises},
+		// These say which groups protect looks after, and what it will do for them.
+		Protected: r.Protection.Protects, Cover: r.Protection.CoverOf,
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/unread"
 )
 
@@ -53,7 +54,7 @@ type Result struct {
 	Protection *protect.Status
 	// Interval and MaxAge are as in the Config under which the verdicts were made, and the next two as in their input.
 	Interval, MaxAge model.Millis
-	lowered          map[string][]verdict.Lowering
+	lowered          map[string][]plan.Lowering
 	endedRaises      map[string]model.Instant
 	// Verdicts are sorted by group and topic.
 	Verdicts []verdict.Verdict

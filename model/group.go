@@ -101,7 +101,7 @@ func (g Group) Lapsed(now Instant) bool {
 
 // HasMembers reports whether the group's state implies that it has members.
 func (g Group) HasMembers() bool {
-	return g.State != "Empty" && g.State != "Dead" && g.State != ""
+	return g.State != EmptyState && g.State != "Dead" && g.State != ""
 }
 
 // MemberCount returns the number of members. It is unknown for a group that may have some and was not described.
@@ -137,3 +137,6 @@ type Passed struct {
 	Offset Offset
 	Wait   Maybe[Millis] // time since the previous offset, which the history may omit
 }
+
+// EmptyState is Kafka's state of a group without members.
+const EmptyState = "Empty"

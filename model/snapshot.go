@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -260,4 +261,15 @@ type LookupResult struct {
 	TimestampLookup
 	OffsetAndTimestamp
 	Asked Instant // time of the request
+}
+
+// ExcludesGroup reports whether the group filters hide a group.
+func (s *Snapshot) ExcludesGroup(group string) bool {
+	_, found := slices.BinarySearch(s.GroupsUnwatched, group)
+	return found
+}
+
+// WatchesGroup reports whether a group belongs to this exporter's shard and passes its filters.
+func (s *Snapshot) WatchesGroup(group string) bool {
+	return s.Shard.Owns(group) && !s.ExcludesGroup(group)
 }

@@ -10,7 +10,7 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/policy"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/unread"
 )
@@ -62,7 +62,7 @@ type judgedReader struct {
 	group, topic string
 	rule         *policy.Rule // This is the first rule that matches the group and topic.
 	whyNot       string       // This sentence says why the group is not covered. It is empty if the group is covered.
-	cover        verdict.Cover
+	cover        plan.Cover
 	// uncapped is a limit of the topic for which the rule has no cap, or empty.
 	uncapped topicconfig.Key
 	// whyNotRestored is set if the default of restore_offsets applies to the group, and will not help.
@@ -124,7 +124,7 @@ func (c *coverage) judge(group, topic string, rule *policy.Rule) judgedReader {
 	whyNot := c.whyNotRaised(group, topic, rule)
 	return judgedReader{
 		group: group, topic: topic, rule: rule, whyNot: whyNot,
-		cover: verdict.Cover{Raises: whyNot == "", Quiet: !rule.Page},
+		cover: plan.Cover{Raises: whyNot == "", Quiet: !rule.Page},
 	}
 }
 
@@ -190,8 +190,8 @@ func obstacleUnder(s *model.Snapshot, rule *policy.Rule, topic string, limits to
 
 // covers returns, for each group and topic, whether protect will raise the retention and restore expired offsets. The
 // alerts take that into account.
-func (c *coverage) covers() map[model.ReaderKey]verdict.Cover {
-	out := map[model.ReaderKey]verdict.Cover{}
+func (c *coverage) covers() map[model.ReaderKey]plan.Cover {
+	out := map[model.ReaderKey]plan.Cover{}
 	for _, r := range c.matched {
 		out[model.ReaderKey{Group: r.group, Topic: r.topic}] = r.cover
 	}

@@ -8,8 +8,8 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/policy"
-	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/objection"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -94,7 +94,7 @@ type Decision struct {
 
 	Status       TopicStatus
 	Problems     []Problem
-	Extension    verdict.Extension
+	Extension    plan.Extension
 	Observations Observations
 	// Objections has what speaks against the original retention. It applies only while the retention is raised.
 	Objections objection.List

@@ -11,7 +11,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/forecast"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/unread"
 	"kafka-retention-exporter/verdict/wording"
@@ -266,14 +266,14 @@ func (r report) setExtension() {
 	if !r.extended && !snapshotLags {
 		return
 	}
-	extension := verdict.Extension{Original: r.reportUnder(r.restoredLimits), Groups: map[string]verdict.Protection{}}
+	extension := plan.Extension{Original: r.reportUnder(r.restoredLimits), Groups: map[string]plan.Protection{}}
 	reportedUntil := map[string]model.Instant{}
 	for _, pairs := range extension.Original.Groups() {
 		group := pairs[0].Key.Group
 		rule := r.in.Policy.RuleFor(group, r.name)
 		if until, known := r.protectedUntil(group).Get(); known && r.extended {
 			reportedUntil[group] = until
-			extension.Groups[group] = verdict.Protection{Until: model.Known(until), Quiet: rule != nil && !rule.Page}
+			extension.Groups[group] = plan.Protection{Until: model.Known(until), Quiet: rule != nil && !rule.Page}
 		}
 	}
 	r.out.Extension = extension

@@ -8,8 +8,8 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/protect/policy"
-	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -35,12 +35,12 @@ type Status struct {
 	// topic that the rule lists by its plain name rather than by a pattern.
 	Coverage []Coverage
 
-	extensions map[string]verdict.Extension
+	extensions map[string]plan.Extension
 	// The following fields back the methods Protects, CoverOf and LastOffsets, whose results affect forecasts and alerts.
 	// They are nil in a dry run, which must affect neither.
 	policy    *policy.Policy
 	protected func(group, topic string) bool
-	covers    map[model.ReaderKey]verdict.Cover
+	covers    map[model.ReaderKey]plan.Cover
 	saved     savedOffsets
 }
 
@@ -52,9 +52,9 @@ func (s *Status) Protects(group, topic string) bool {
 
 // CoverOf returns whether protect will raise the retention and restore expired offsets for a group on a topic. s may be
 // nil.
-func (s *Status) CoverOf(group, topic string) verdict.Cover {
+func (s *Status) CoverOf(group, topic string) plan.Cover {
 	if s == nil || s.policy == nil {
-		return verdict.Cover{}
+		return plan.Cover{}
 	}
 	cover := s.covers[model.ReaderKey{Group: group, Topic: topic}]
 	cover.Matched = s.policy.RuleFor(group, topic) != nil
@@ -72,7 +72,7 @@ func (s *Status) LastOffsets(now model.Instant) []predictor.LastOffset {
 
 // Extensions returns, for each extended topic, the forecasts under its original retention and how long its groups are
 // protected. A topic stays listed after a restore while the snapshot shows its raised value. s may be nil.
-func (s *Status) Extensions() map[string]verdict.Extension {
+func (s *Status) Extensions() map[string]plan.Extension {
 	if s == nil {
 		return nil
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -19,7 +19,7 @@ func (s *step) finish() *Status {
 		StateTopic: s.Policy.StateTopic,
 		StateKnown: s.journal.everRead,
 		Changes:    s.changeCounts,
-		extensions: map[string]verdict.Extension{},
+		extensions: map[string]plan.Extension{},
 	}
 	// A failed write does not matter while another instance does the writing.
 	cannotWrite := s.journal.writeErr != nil && !otherIsActive

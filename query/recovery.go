@@ -4,23 +4,23 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/answers"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // Recovery returns the plan for a group, with the errors of [engine.Result.GroupPlan]. gaps are the reasons for a partial plan that
 // only the caller knows, such as [verdict.NoHistory].
-func Recovery(r *engine.Result, now model.Instant, group string, gaps ...verdict.GapReason) (answers.Recovery, error) {
-	plan, err := r.GroupPlan(group)
+func Recovery(r *engine.Result, now model.Instant, group string, gaps ...plan.GapReason) (answers.Recovery, error) {
+	p, err := r.GroupPlan(group)
 	if err != nil {
 		return answers.Recovery{}, err
 	}
 	if isTooOld(r, now) {
-		plan.AddGap(verdict.StalePoll)
+		p.AddGap(plan.StalePoll)
 	}
 	for _, gap := range gaps {
-		plan.AddGap(gap)
+		p.AddGap(gap)
 	}
-	return answers.NewRecovery(&plan, r.Snapshot, r.Interval, now), nil
+	return answers.NewRecovery(&p, r.Snapshot, r.Interval, now), nil
 }
 
 // isTooOld reports whether the last poll that reached a broker is stale.

@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -134,4 +135,9 @@ func ruleWait(a *Alert) time.Duration {
 		return threshold.MissingWait
 	}
 	return threshold.WarningWait
+}
+
+// isAboutUncommitted reports whether an alert is NotConsumed for partitions on which the group has never committed.
+func (a *Alert) isAboutUncommitted() bool {
+	return a.Name == NotConsumed && a.Status == forecast.StatusNeverCommitted.String()
 }

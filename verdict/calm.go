@@ -19,8 +19,8 @@ func (e *evaluation) pairsToJudge(v *Verdict, hasPastAlerts bool) []forecast.Pai
 }
 
 func (e *evaluation) isFarFromThresholds(v *Verdict, calm *forecast.Calm) bool {
-	isStale := e.maxAge != 0 && calm.InputsAge() > e.maxAge
-	isBehind := calm.Age > threshold.NoisePolls*e.poll || calm.Used > usedMargin*e.settings.LowestUsed()
+	isStale := e.in.MaxAge != 0 && calm.InputsAge() > e.in.MaxAge
+	isBehind := calm.Age > threshold.NoisePolls*e.in.Poll || calm.Used > usedMargin*e.settings.LowestUsed()
 	// The expiry of a group that runs can only warn.
 	expiresSoon := calm.Expiry() != model.Forever && calm.Expiry().Sub(e.now) <= model.MillisOf(e.settings.For(v.Group, v.Topic).Warn)
 	return !isStale && !isBehind && !expiresSoon
@@ -28,6 +28,6 @@ func (e *evaluation) isFarFromThresholds(v *Verdict, calm *forecast.Calm) bool {
 
 // hasRiskBesideForecasts reports whether a verdict depends on more than the report's forecasts, and then on each partition.
 func (e *evaluation) hasRiskBesideForecasts(v *Verdict) bool {
-	isUnderProtect := e.extensions[v.Topic].Original != nil || len(e.coverOf(v.Group, v.Topic).Restored) > 0
+	isUnderProtect := e.in.Changes.Extensions[v.Topic].Original != nil || len(e.in.coverOf(v.Group, v.Topic).Restored) > 0
 	return len(e.snapshot.Groups[v.Group].UnknownPartitions) > 0 || len(e.groupLosses[v.Group]) > 0 || isUnderProtect
 }

@@ -118,7 +118,7 @@ func (d *diagnosis) stoppedWithoutMembers(c *condition) bool {
 	}
 	// A commit after the offsets have expired makes Kafka create the group anew, as if it had never had members. Only
 	// the cause in the previous verdict then shows that the group had members and lost them.
-	isStoppedAndEmpty := f.Status == forecast.StatusStopped && f.Standing.GroupState == emptyState
+	isStoppedAndEmpty := f.Status == forecast.StatusStopped && f.Standing.GroupState == model.EmptyState
 	return isStoppedAndEmpty && d.previousCause() == NoMembers
 }
 

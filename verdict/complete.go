@@ -3,19 +3,23 @@ package verdict
 // A message depends on the plan of its whole group, and a raise on the raises of all other topics that share its disks. So
 // this last step of a poll adds both, once every alert is known.
 
-import "slices"
+import (
+	"slices"
+
+	"kafka-retention-exporter/verdict/plan"
+)
 
 // completePlans gives each topic that a group with an alert needs raised its one raise, and completes the new decisions of those
 // groups. previous has the raises of the last report. It returns those of this one.
-func (e *evaluation) completePlans(previous map[string]*Raise) map[string]*Raise {
+func (e *evaluation) completePlans(previous map[string]*plan.Raise) map[string]*plan.Raise {
 	type plannedGroup struct {
 		verdicts   []Verdict
-		kinds      StepKinds
+		kinds      plan.StepKinds
 		unexpected bool
 	}
 	var groups []plannedGroup
-	var s survey
-	demands := demands{}
+	var readers []plan.Reader
+	demands := plan.Demands{}
 	for rest := e.verdicts; len(rest) > 0; {
 		verdicts := verdictsOf(rest, rest[0].Group)
 		rest = rest[len(verdicts):]
@@ -23,17 +27,15 @@ func (e *evaluation) completePlans(previous map[string]*Raise) map[string]*Raise
 		if !hasAlert && !slices.ContainsFunc(verdicts, advisesCommit) {
 			continue
 		}
-		e.survey(&s, verdicts[0].Group)
-		for i := range s.topics {
-			t := &s.topics[i]
-			need := e.raiseNeeded(&s, t)
-			demands.add(t, need)
-			t.verdict.needsRaise = need > leftToProtect
-			t.verdict.inPlan = hasAlert && (need != noRaise || t.moves)
+		readers = appendReaders(readers[:0], verdicts, e.snapshot)
+		outline := e.planner.Outline(verdicts[0].Group, readers, demands)
+		for i, t := range outline.Topics {
+			verdicts[i].needsRaise = t.Need > plan.LeftToProtect
+			verdicts[i].inPlan = hasAlert && (t.Need != plan.NoRaise || t.Moves)
 		}
-		groups = append(groups, plannedGroup{verdicts, s.kinds, s.unexpected})
+		groups = append(groups, plannedGroup{verdicts, outline.Kinds, outline.Unexpected})
 	}
-	raises := e.raisesFor(demands, nil, previous)
+	raises := e.planner.Raises(demands, nil, previous)
 	for _, g := range groups {
 		e.completeGroup(g.verdicts, g.kinds, g.unexpected, raises)
 	}
@@ -57,8 +59,8 @@ func advisesCommit(v Verdict) bool {
 	return v.Decision != nil && (v.Decision.Plan.Offsets == ResetOffsets || v.Decision.Plan.Offsets == Rewind)
 }
 
-// completeGroup completes the new decisions of one group. kinds and unexpected are as in its survey.
-func (e *evaluation) completeGroup(verdicts []Verdict, kinds StepKinds, unexpected bool, raises map[string]*Raise) {
+// completeGroup completes the new decisions of one group. kinds and unexpected are as in its outline.
+func (e *evaluation) completeGroup(verdicts []Verdict, kinds plan.StepKinds, unexpected bool, raises map[string]*plan.Raise) {
 	raised := 0
 	for i := range verdicts {
 		if v := &verdicts[i]; v.needsRaise && raises[v.Topic] != nil {
@@ -70,20 +72,20 @@ func (e *evaluation) completeGroup(verdicts []Verdict, kinds StepKinds, unexpect
 		if d == nil || !d.Plan.isDraft {
 			return // A kept alert repeats its last message.
 		}
-		plan := &d.Plan
-		plan.isDraft, plan.InGroup = false, kinds
+		steps := &d.Plan
+		steps.isDraft, steps.InGroup = false, kinds
 		others := raised
-		if plan.advises > leftToProtect && v.raise != nil {
-			plan.Raise = v.raise
+		if steps.advises > plan.LeftToProtect && v.raise != nil {
+			steps.Raise = v.raise
 			others--
 		}
-		plan.InGroup.OtherRaises = others > 0
+		steps.InGroup.OtherRaises = others > 0
 		if d.Alert == NotConsumed && unexpected {
-			plan.InGroup.add(NoCommitYet, e.usesEarliest(v.Group, v.Topic))
+			steps.InGroup.Add(plan.NoCommitYet, e.planner.UsesEarliest(v.Group, v.Topic))
 		}
-		leavesRaiseToPlan := plan.ForVisitor && plan.Raise != nil
-		if plan.InGroup.Any() || leavesRaiseToPlan || plan.Offsets == SaveOffsets || plan.Offsets == Rewind {
-			plan.Group, plan.InGroup.OnSidecars = v.Group, e.part.LeadersOf.IsKnown()
+		leavesRaiseToPlan := steps.ForVisitor && steps.Raise != nil
+		if steps.InGroup.Any() || leavesRaiseToPlan || steps.Offsets == SaveOffsets || steps.Offsets == Rewind {
+			steps.Group, steps.InGroup.OnSidecars = v.Group, e.in.Part.LeadersOf.IsKnown()
 		}
 	}
 	for i := range verdicts {
@@ -97,51 +99,4 @@ func (e *evaluation) completeGroup(verdicts []Verdict, kinds StepKinds, unexpect
 			v.Decision = v.Alerts[shown].Decision
 		}
 	}
-}
-
-// raiseNeed says whether a group needs a higher retention on a topic. A higher value asks for more.
-type raiseNeed uint8
-
-const (
-	noRaise       raiseNeed = iota
-	leftToProtect           // It does, and protect sees to that.
-	undoLowering            // No deletion is near, but a limit was lowered, and should get its earlier value if that fits.
-	needsRaise
-)
-
-// raiseNeeded returns whether the plan of the group in s raises the topic of t.
-func (e *evaluation) raiseNeeded(s *survey, t *topicSurvey) (need raiseNeed) {
-	if !t.isCovered {
-		return noRaise
-	}
-	v := t.verdict
-	for i := range v.Alerts {
-		need = max(need, e.advisedBy(v.Alerts[i].Decision, v.Topic))
-	}
-	loss := t.nextLoss
-	if s.commits {
-		loss = min(loss, t.lossIfStopped)
-	}
-	switch {
-	case loss > e.now.Add(planHorizon):
-		return need
-	case e.coverOf(v.Group, v.Topic).Raises:
-		return max(need, leftToProtect)
-	}
-	return needsRaise
-}
-
-// advisedBy returns what an alert's decision says about the retention of its topic. The raise of a kept or restored alert no longer
-// counts once someone has made it.
-func (e *evaluation) advisedBy(d *Decision, topic string) raiseNeed {
-	suggested := d.SuggestedLimits()
-	switch {
-	case suggested.IsZero():
-		return d.Plan.advises
-	case !suggested.AreAbove(e.snapshot.Topics[topic]):
-		return noRaise
-	case d.Saved != nil:
-		return needsRaise
-	}
-	return d.Plan.advises
 }

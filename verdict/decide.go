@@ -147,13 +147,13 @@ func describe(r *risks, lead *condition, next state) Alert {
 	decision := &Decision{
 		Alert: lead.id.name, Risk: next.Risk, Cause: next.Cause, HasDeadline: deadline.Or(model.Forever) != model.Forever,
 		Evidence: diagnosis.evidence(lead, next),
-		Address:  r.address,
+		Address:  r.in.Address,
 		Threat:   threatOf(r, lead),
 		Plan:     planFor(r, lead, next),
 	}
 	decision.Threat.Expiry.Unread = next.Unread
 	decision.AtMost = decision.HasDeadline && r.mayLoseSooner()
-	if r.part.LeadersOf.IsKnown() {
+	if r.in.Part.LeadersOf.IsKnown() {
 		decision.Part = r.snapshot.PartOf(r.Topic)
 	}
 	return Alert{

@@ -12,8 +12,8 @@
 //   - The pager decides whether a condition pages, from the operator's word, an open page (ending.go) and doubtTable.
 //   - The lifecycle decides when an alert starts and ends. keep.go says whether it stays while an input is missing.
 //   - A diagnosis finds the cause, and an alertPlanner the steps against it. With the threat, these are the [Decision].
-//   - completePlans then surveys each group with an alert, and gives each topic in need its one raise.
-//   - followIncidents folds the alerts of a group on several topics into those that Prometheus gets; see [Incident].
+//   - completePlans then asks package plan about each group with an alert, and gives each topic in need its one raise.
+//   - An incidentFolder folds the alerts of a group on several topics into those that Prometheus gets; see [Incident].
 //
-// A [Planner] makes a [GroupPlan] from the same survey, when someone asks for it.
+// A [Planner] adds the causes of the alerts to the plan of a group, when someone asks for it.
 package verdict

@@ -7,8 +7,10 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/predictor/remembered"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/unread"
 )
 
@@ -27,7 +29,7 @@ type Input struct {
 	Protected func(group, topic string) bool
 	// Cover returns what protect will do for a group on a topic: raise the retention, or commit expired offsets again.
 	// The function may be nil.
-	Cover func(group, topic string) Cover
+	Cover func(group, topic string) plan.Cover
 	// MaxAge is the age beyond which the inputs of a forecast are stale; with 0, they never are. It is also how long an
 	// alert that was restored from the state file outlasts missing committed offsets, because a coordinator that is
 	// loading may omit them without an error.
@@ -36,14 +38,8 @@ type Input struct {
 	Poll model.Millis
 	// Address is the URL of the exporter, or "".
 	Address string
-	// Extensions are the topics whose retention protect has raised.
-	Extensions map[string]Extension
-	// Lowered has, by topic, the retention limits that were lowered lately.
-	Lowered map[string][]Lowering
-	// Raised lists the topics whose retention a person has raised for a group at risk. Their logs may still grow.
-	Raised []string
-	// EndedRaises has, by topic, when such a raise was lately lowered again.
-	EndedRaises map[string]model.Instant
+	// Changes says which retentions were raised or lowered lately.
+	Changes plan.Changes
 	// ForecastRemembered returns the forecasts for a group of Report.Remembered. Only a [Planner] calls it, and it may be nil.
 	ForecastRemembered func(*remembered.Group, model.Instant) []forecast.Pair
 	// Judged is called with each finished verdict and the forecasts that it was made from, which spares the caller from
@@ -51,6 +47,20 @@ type Input struct {
 	// [forecast.Report.AppendWorstPairs]. It must keep neither, and the verdict lacks its raise and its kinds of step.
 	// The function may be nil.
 	Judged func(*Verdict, []forecast.Pair)
+}
+
+func (in *Input) snapshot() *model.Snapshot { return cmp.Or(in.Snapshot, &model.Snapshot{}) }
+
+func (in *Input) requirements() unread.Requirements {
+	return unread.Requirements{Settings: in.Settings, Protected: in.Protected}
+}
+
+// coverOf returns what protect will do for a group on a topic.
+func (in *Input) coverOf(group, topic string) plan.Cover {
+	if in.Cover == nil {
+		return plan.Cover{}
+	}
+	return in.Cover(group, topic)
 }
 
 // Key returns the group and the topic of the verdict.
@@ -70,6 +80,13 @@ func find(verdicts []Verdict, k model.ReaderKey) *Verdict {
 	return &verdicts[i]
 }
 
+// verdictsOf returns the verdicts of one group. The verdicts must be sorted by key.
+func verdictsOf(verdicts []Verdict, group string) []Verdict {
+	from := sort.Search(len(verdicts), func(i int) bool { return verdicts[i].Group >= group })
+	to := sort.Search(len(verdicts), func(i int) bool { return verdicts[i].Group > group })
+	return verdicts[from:to]
+}
+
 // SeverityOf returns the severity of a group on a topic, or "" if there is no such verdict. The verdicts must be sorted
 // as Evaluate returns them.
 func SeverityOf(verdicts []Verdict, group, topic string) Severity {
@@ -81,36 +98,21 @@ func SeverityOf(verdicts []Verdict, group, topic string) Severity {
 
 // evaluation holds the inputs and the caches that all verdicts of one report share.
 type evaluation struct {
+	in       *Input
 	snapshot *model.Snapshot
 	report   *forecast.Report
 	settings alertconfig.Settings
-	part     model.Part
 	readers  unread.Requirements
 	now      model.Instant // now is the time of the report.
-	started  model.Instant // started is the time of the first report since the exporter started.
-	poll     model.Millis
-	address  string
-	maxAge   model.Millis // maxAge is a copy of Input.MaxAge.
-
+	past     past
+	planner  *plan.Planner
 	// groupLosses has, by group, the losses that are recent or whose skipped records can still be read.
-	groupLosses map[string]lossList
-	established map[string]bool     // established has the new groups that can no longer be visitors.
-	paged       map[ownedGroup]bool // paged has the groups that paged in the last report.
-	lowered     map[string][]Lowering
-	raised      []string
-	undone      map[string]model.Instant // undone is Input.EndedRaises.
-	extensions  map[string]Extension
-	cover       func(group, topic string) Cover // cover is Input.Cover, and may be nil.
+	groupLosses map[string]losses.OfGroup
 	shared      shared
 
 	// verdicts are those of the report, sorted by key. During an evaluation, the later ones are not judged yet.
-	verdicts []Verdict
-	// rewindable has, by group, the skips for which a rewind is advised.
-	rewindable map[string]lossList
-	lastStart  groupStart
-	// countedLosses has, by group, the losses of any age that can count in a total. It is nil until an incident needs it.
-	countedLosses map[string]lossList
-
+	verdicts  []Verdict
+	lastStart groupStart
 	// judged has the forecasts of the verdict that is being judged, unless it is calm. otherPairs is the buffer for any others.
 	judged, otherPairs []forecast.Pair
 }
@@ -127,18 +129,25 @@ func (e *evaluation) pairsOf(v *Verdict) []forecast.Pair {
 // ownedGroup is a group with the owner of some of its topics.
 type ownedGroup struct{ group, owner string }
 
-// carryOverGroups fills e.established and e.paged with what the last verdict on any topic says about its whole group.
-func (e *evaluation) carryOverGroups(last []Verdict) {
-	e.established, e.paged = map[string]bool{}, map[ownedGroup]bool{}
+// past is what the earlier reports say about the exporter and about whole groups.
+type past struct {
+	started     model.Instant       // started is the time of the first report since the exporter started.
+	established map[string]bool     // established has the new groups that can no longer be visitors.
+	paged       map[ownedGroup]bool // paged has the groups that paged in the last report.
+}
+
+func pastOf(started model.Instant, last []Verdict) past {
+	p := past{started, map[string]bool{}, map[ownedGroup]bool{}}
 	for i := range last {
 		v := &last[i]
 		if v.established {
-			e.established[v.Group] = true
+			p.established[v.Group] = true
 		}
 		if v.hasPaged {
-			e.paged[ownedGroup{v.Group, v.Owner}] = true
+			p.paged[ownedGroup{v.Group, v.Owner}] = true
 		}
 	}
+	return p
 }
 
 // Judge turns successive reports into verdicts. It holds all that this package remembers between polls: whether an
@@ -166,7 +175,7 @@ type Judge struct {
 	// started is the time of the first report, or 0 before it.
 	started model.Instant
 	// suggested has, by topic, the raise of the retention that the last messages suggested.
-	suggested map[string]*Raise
+	suggested map[string]*plan.Raise
 	// incidents say which alerts of last are served as alerts about a whole group.
 	incidents Incidents
 }
@@ -179,7 +188,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	}
 	e := j.judge(&in)
 	j.suggested = e.completePlans(j.suggested)
-	j.incidents = e.followIncidents(j.incidents, j.last)
+	j.incidents = newIncidentFolder(e).follow(j.incidents, j.last, e.verdicts)
 	return j.remember(e.verdicts)
 }
 
@@ -236,13 +245,13 @@ func (j *Judge) hasPastAlerts(last *Verdict, key model.ReaderKey) bool {
 
 // loadSituation overwrites s with all that the verdict v depends on, and reuses the lists of s. last may be nil.
 func (j *Judge) loadSituation(s *situation, e *evaluation, v, last *Verdict, forecasts []forecast.Pair) {
-	extension := e.extensions[v.Topic]
+	extension := e.in.Changes.Extensions[v.Topic]
 	*s = situation{
-		evaluation: e, ReaderKey: v.Key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group].onTopic(v.Topic),
+		evaluation: e, ReaderKey: v.Key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group].OnTopic(v.Topic),
 		extended: extension.Original != nil, protection: extension.Groups[v.Group], maxLag: e.settings.MaxLag(v.Group, v.Topic),
 		pairs: s.pairs[:0],
 	}
-	s.cover = e.coverOf(v.Group, v.Topic)
+	s.cover = e.in.coverOf(v.Group, v.Topic)
 	if last != nil {
 		s.previous, v.course = last.Alerts, last.course
 	}
@@ -254,55 +263,21 @@ func (j *Judge) loadSituation(s *situation, e *evaluation, v, last *Verdict, for
 // beginEvaluation returns the shared state for judging one report. The first call also sets j.started.
 func (j *Judge) beginEvaluation(in *Input) *evaluation {
 	j.started = cmp.Or(j.started, in.Report.At)
-	e := newEvaluation(in)
-	e.started = j.started
-	e.carryOverGroups(j.last)
-	return e
-}
-
-// newEvaluation returns the part of an evaluation that does not depend on earlier reports.
-func newEvaluation(in *Input) *evaluation {
 	e := &evaluation{
-		snapshot:   cmp.Or(in.Snapshot, &model.Snapshot{}),
-		report:     in.Report,
-		settings:   in.Settings,
-		part:       in.Part,
-		readers:    unread.Requirements{Settings: in.Settings, Protected: in.Protected},
-		now:        in.Report.At,
-		poll:       in.Poll,
-		maxAge:     in.MaxAge,
-		address:    in.Address,
-		lowered:    in.Lowered,
-		raised:     in.Raised,
-		undone:     in.EndedRaises,
-		extensions: in.Extensions,
-		cover:      in.Cover,
-		shared:     newShared(),
+		in: in, snapshot: in.snapshot(), report: in.Report, settings: in.Settings, readers: in.requirements(), now: in.Report.At,
+		past: pastOf(j.started, j.last), planner: in.newPlanner(), shared: newShared(),
 	}
-	e.indexLosses()
+	e.groupLosses = e.currentLosses()
 	return e
-}
-
-// coverOf returns what protect will do for a group on a topic.
-func (e *evaluation) coverOf(group, topic string) Cover {
-	if e.cover == nil {
-		return Cover{}
-	}
-	return e.cover(group, topic)
-}
-
-// isStale reports whether the inputs of a forecast are older than e.maxAge.
-func (e *evaluation) isStale(f *forecast.Pair) bool {
-	return e.maxAge != 0 && e.now.Sub(f.InputsAt(e.now)) > e.maxAge
 }
 
 // loadPairs sets s.pairs to the forecasts for the partitions of a verdict. If protect has raised the retention, those are the
-// forecasts under the original one. Values older than s.maxAge are unknown.
-func (s *situation) loadPairs(extension Extension, forecasts []forecast.Pair) {
-	cutoff := s.now.Add(-s.maxAge)
+// forecasts under the original one. Values older than Input.MaxAge are unknown.
+func (s *situation) loadPairs(extension plan.Extension, forecasts []forecast.Pair) {
+	cutoff := s.now.Add(-s.in.MaxAge)
 	for i := range forecasts {
-		f := extension.original(&forecasts[i])
-		if s.maxAge != 0 && f.HasStaleParts(s.now, cutoff) {
+		f := extension.OriginalOf(&forecasts[i])
+		if s.in.MaxAge != 0 && f.HasStaleParts(s.now, cutoff) {
 			f = new(f.WithoutStale(s.now, cutoff))
 		}
 		s.pairs = append(s.pairs, f)
@@ -341,7 +316,7 @@ func (e *evaluation) blankVerdicts(previous []Verdict) []Verdict {
 	for i := range previous {
 		v := &previous[i]
 		alertedOnTopic := len(v.Alerts) > 0 && v.Topic != ""
-		if alertedOnTopic && e.snapshot.Shard.Owns(v.Group) && !e.groupIsExcluded(v.Group) {
+		if alertedOnTopic && e.snapshot.WatchesGroup(v.Group) {
 			include(v.Key())
 		}
 	}
@@ -353,25 +328,4 @@ func (e *evaluation) blankVerdicts(previous []Verdict) []Verdict {
 	}
 	sortByKey(verdicts)
 	return verdicts
-}
-
-// groupIsExcluded reports whether the group filters hide a group.
-func (e *evaluation) groupIsExcluded(group string) bool {
-	_, found := slices.BinarySearch(e.snapshot.GroupsUnwatched, group)
-	return found
-}
-
-// groupIsUnreadable reports whether a group may have committed offsets that the report lacks: either they could not be
-// determined, or the group is missing from the snapshot after a request for the groups has failed.
-func (e *evaluation) groupIsUnreadable(group string) bool {
-	if reason, unknown := e.report.UnknownGroups[group]; unknown {
-		// A group that commits nothing has no offsets to miss.
-		return reason != forecast.NoCommit
-	}
-	if _, listed := e.snapshot.Groups[group]; listed {
-		return false
-	}
-	return slices.ContainsFunc(e.snapshot.Problems, func(p model.Problem) bool {
-		return p.Stage == model.StageGroups && (p.Group == "" || p.Group == group)
-	})
 }

@@ -127,7 +127,7 @@ func (d *diagnosis) noteLastProgress(e *Evidence, pairs []*forecast.Pair) {
 			// Unmoved means that no progress was ever seen. ProgressAt is then when the exporter first saw the group,
 			// unless it is Backdated to an earlier time that a source of offsets outside Kafka has recorded.
 			// After the exporter's start, that is when the offset was committed.
-			e.SinceFirstSeen = f.Pace.Unmoved && !f.Pace.Backdated && at <= d.started
+			e.SinceFirstSeen = f.Pace.Unmoved && !f.Pace.Backdated && at <= d.past.started
 		}
 	}
 }
@@ -138,7 +138,7 @@ func (d *diagnosis) noteMissingCommit(e *Evidence, lead *forecast.Pair) {
 		return
 	}
 	waited := d.now.Sub(lead.Pace.ProgressAt.Or(d.now))
-	appearedAfterStart := lead.Pace.ProgressAt.Or(0) > d.started && waited > 0
+	appearedAfterStart := lead.Pace.ProgressAt.Or(0) > d.past.started && waited > 0
 	if waited.Duration() >= threshold.FirstCommitWait || appearedAfterStart {
 		d.noteLastProgress(e, []*forecast.Pair{lead})
 		return

@@ -8,18 +8,19 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/wording"
 )
 
 // extended returns the verdict with the cluster's pairs as the forecasts under the original retention. Under the raised
 // one, the first loses records in 20 days.
-func (c *cluster) extended(p verdict.Protection) verdict.Verdict {
+func (c *cluster) extended(p plan.Protection) verdict.Verdict {
 	original, raised := forecast.TopicReport{At: c.report.At, Pairs: c.report.Pairs}, c.report
 	raised.At, raised.Pairs = c.now, slices.Clone(raised.Pairs)
 	raised.Pairs[0].AtItsRate.At, raised.Pairs[0].Log.RetentionMs = c.in(20*day), model.Known(28*day)
 	c.last = c.judge.Evaluate(verdict.Input{
 		Snapshot: &c.snapshot, Report: raised.Pack(), Settings: c.settings,
-		Extensions: map[string]verdict.Extension{"orders": {Original: &original, Groups: map[string]verdict.Protection{"billing": p}}},
+		Changes: plan.Changes{Extensions: map[string]plan.Extension{"orders": {Original: &original, Groups: map[string]plan.Protection{"billing": p}}}},
 	})
 	return c.last[0]
 }
@@ -40,7 +41,7 @@ func TestTheOriginalRetentionDecidesTheSeverityDuringAnExtension(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t)
 			c.stop(test.left)
-			v := c.extended(verdict.Protection{Until: c.in(test.protected), Quiet: test.quiet})
+			v := c.extended(plan.Protection{Until: c.in(test.protected), Quiet: test.quiet})
 			if v.Severity != test.want || v.Deadline != c.in(max(test.left, test.protected)) {
 				t.Errorf("the severity is %q and the deadline %v: %+v", v.Severity, v.Deadline, v)
 			}
@@ -60,7 +61,7 @@ func TestTheOriginalRetentionDecidesTheSeverityDuringAnExtension(t *testing.T) {
 func TestAGroupPagesDuringAnExtensionIfItsProtectionIsUnknown(t *testing.T) {
 	c := newCluster(t)
 	c.stop(hour)
-	v := c.extended(verdict.Protection{Quiet: true})
+	v := c.extended(plan.Protection{Quiet: true})
 	if v.Severity != critical || v.Deadline != c.in(hour) || strings.Contains(wording.Message(v.Decision, wording.NoLogin), "protected") {
 		t.Errorf("the verdict is %+v: %s", v, wording.Message(v.Decision, wording.NoLogin))
 	}
@@ -69,7 +70,7 @@ func TestAGroupPagesDuringAnExtensionIfItsProtectionIsUnknown(t *testing.T) {
 func TestAQuietWarningStillPagesWhenTheForecastGoesMissing(t *testing.T) {
 	c := newCluster(t)
 	c.stop(0)
-	protection := verdict.Protection{Until: c.in(10 * hour), Quiet: true}
+	protection := plan.Protection{Until: c.in(10 * hour), Quiet: true}
 	c.extended(protection)
 	c.hide(forecast.Unreadable)
 	c.expect(5*hour, warning)

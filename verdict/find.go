@@ -74,13 +74,10 @@ func (rf *riskFinder) addConditions(f *forecast.Pair) {
 	// threshold of any group serves as a first filter.
 	used := usedByLag(f)
 	mayWarn := used > usedMargin*rf.settings.LowestUsed()
-	if mayWarn && mayHaveLag(f) && !OnSchedule(f) {
+	if mayWarn && f.MayHaveLag() && !OnSchedule(f) {
 		rf.add(condition{id: alertID{name: HalfUsed}, risk: RetentionUsed, pair: f, used: used}.at(rf.lossTime(f, assessment)))
 	}
 }
-
-// mayHaveLag reports whether a pair has unread offsets in the log, or its lag is unknown.
-func mayHaveLag(f *forecast.Pair) bool { return f.Lag().Or(1) > 0 }
 
 // usedByLag returns the lag as a share of the retention. That is normally f.Backlog.Used, which counts the age of the next
 // unread record. A record with an old timestamp is old on arrival, which is not the consumer's fault. For a group that
@@ -108,7 +105,7 @@ func (rf *riskFinder) addLoss(f *forecast.Pair) {
 	if isUnresolved || f.LostRecently(rf.now) {
 		rf.add(lostCondition(f))
 	}
-	for _, loss := range rf.losses.onPartition(f.Key.Partition) {
+	for _, loss := range rf.losses.OnPartition(f.Key.Partition) {
 		if loss.Skip().CanPage() {
 			rf.add(rf.skipCondition(alertID{name: LossPredicted}, f, loss))
 		}
@@ -168,7 +165,7 @@ func (rf *riskFinder) minSeverityBelowLogStart(f *forecast.Pair) Severity {
 	switch {
 	case !f.Status.Expected():
 		return alertconfig.Warning
-	case !mayHaveLag(f):
+	case !f.MayHaveLag():
 		// The log is empty. A consumer has nothing to commit there, so an old offset is harmless.
 		return ""
 	case rf.extended:
@@ -206,7 +203,7 @@ func (rf *riskFinder) addSkippedWarning(lossID alertID) {
 		if f.Status.Retired() {
 			continue
 		}
-		for _, loss := range rf.losses.onPartition(f.Key.Partition) {
+		for _, loss := range rf.losses.OnPartition(f.Key.Partition) {
 			if loss.Skip().WarnsWithoutPage() || rf.readers.WarnsOfSkip(loss) {
 				c := rf.skipCondition(skippedWarning(), f, loss)
 				c.minSeverity = alertconfig.Warning

@@ -7,10 +7,14 @@ import (
 	"cmp"
 	"encoding/json"
 	"slices"
+	"sync"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/plan"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // ruleDelay is how much later than the exporter Prometheus may see a wait end, with a scrape and an evaluation each minute.
@@ -164,10 +168,10 @@ func (ts topicAlerts) topics() (names []string) {
 	return slices.Compact(names)
 }
 
-// alertsOnTopics returns the alerts of the report, sorted by incident. A verdict without a topic is about its whole group already.
-func (e *evaluation) alertsOnTopics() (all topicAlerts) {
-	for i := range e.verdicts {
-		v := &e.verdicts[i]
+// alertsOnTopics returns the alerts of some verdicts, sorted by incident. A verdict without a topic is about its whole group already.
+func alertsOnTopics(verdicts []Verdict) (all topicAlerts) {
+	for i := range verdicts {
+		v := &verdicts[i]
 		for j := 0; j < len(v.Alerts) && v.Topic != ""; j++ {
 			all = append(all, topicAlert{&v.Alerts[j], v})
 		}
@@ -176,10 +180,32 @@ func (e *evaluation) alertsOnTopics() (all topicAlerts) {
 	return all
 }
 
-// followIncidents returns the incidents of the report. previous and last are the incidents and the verdicts of the one before.
-func (e *evaluation) followIncidents(previous Incidents, last []Verdict) (incidents Incidents) {
+// incidentFolder makes the incidents of one report from its finished verdicts.
+type incidentFolder struct {
+	now       model.Instant
+	snapshot  *model.Snapshot
+	readers   unread.Requirements
+	address   string
+	onSidecar bool
+	shared    shared
+	// currentLosses has, by group, the losses that matter to a verdict, and countedLosses those of any age that can count in a total.
+	currentLosses map[string]losses.OfGroup
+	countedLosses func() map[string]losses.OfGroup
+}
+
+func newIncidentFolder(e *evaluation) *incidentFolder {
+	counts := func(loss *losses.Record) bool { return !loss.OnlyListed() || loss.Skip().IsRisk() }
+	return &incidentFolder{
+		now: e.now, snapshot: e.snapshot, readers: e.readers, address: e.in.Address, onSidecar: e.in.Part.LeadersOf.IsKnown(),
+		shared: e.shared, currentLosses: e.groupLosses,
+		countedLosses: sync.OnceValue(func() map[string]losses.OfGroup { return losses.ByGroup(e.report.Losses, counts) }),
+	}
+}
+
+// follow returns the incidents of some verdicts. previous and last are the incidents and the verdicts of the report before.
+func (f *incidentFolder) follow(previous Incidents, last, verdicts []Verdict) (incidents Incidents) {
 	incidents = slices.Grow(incidents, len(previous))
-	for rest := e.alertsOnTopics(); len(rest) > 0; {
+	for rest := alertsOnTopics(verdicts); len(rest) > 0; {
 		key, count := rest[0].key(), 1
 		for count < len(rest) && rest[count].key() == key {
 			count++
@@ -192,16 +218,16 @@ func (e *evaluation) followIncidents(previous Incidents, last []Verdict) (incide
 		if before == nil && !hasSeveralTopics && key.Severity != alertconfig.Critical {
 			continue
 		}
-		in := Incident{IncidentKey: key, LossesFrom: e.now}
+		in := Incident{IncidentKey: key, LossesFrom: f.now}
 		if before != nil {
 			in = *before
 		}
-		in.QuietSince, in.LossesFrom = 0, min(in.LossesFrom, e.lossesFrom(members))
+		in.QuietSince, in.LossesFrom = 0, min(in.LossesFrom, f.lossesFrom(members))
 		if hasSeveralTopics && !in.IsSeveral {
 			in.Overlaps = overlapsOf(members, last)
 		}
 		if hasSeveralTopics || in.IsSeveral {
-			e.fold(&in, members)
+			f.fold(&in, members)
 		}
 		incidents = append(incidents, in)
 	}
@@ -211,9 +237,9 @@ func (e *evaluation) followIncidents(previous Incidents, last []Verdict) (incide
 		if open.find(in.IncidentKey) != nil {
 			continue
 		}
-		in.Alerts, in.Prediction, in.QuietSince = nil, nil, cmp.Or(in.QuietSince, e.now)
-		in.advanceOverlaps(e.now)
-		if mayStillFire := e.now.Sub(in.QuietSince) < model.MillisOf(threshold.Hold)+ruleDelay; mayStillFire {
+		in.Alerts, in.Prediction, in.QuietSince = nil, nil, cmp.Or(in.QuietSince, f.now)
+		in.advanceOverlaps(f.now)
+		if mayStillFire := f.now.Sub(in.QuietSince) < model.MillisOf(threshold.Hold)+ruleDelay; mayStillFire {
 			incidents = append(incidents, in)
 		}
 	}
@@ -258,7 +284,7 @@ func (in *Incident) advanceOverlaps(now model.Instant) {
 }
 
 // fold replaces the alerts of an incident by those for its present members.
-func (e *evaluation) fold(in *Incident, members topicAlerts) {
+func (f *incidentFolder) fold(in *Incident, members topicAlerts) {
 	var folded alerts
 	add := func(name AlertName, status, reason string) {
 		isListed := slices.ContainsFunc(folded, func(a Alert) bool { return a.Name == name && a.Status == status && a.Reason == reason })
@@ -277,22 +303,22 @@ func (e *evaluation) fold(in *Incident, members topicAlerts) {
 	}
 	slices.SortFunc(folded, compareAlerts)
 
-	totals := e.totalsOf(in)
+	totals := f.totalsOf(in)
 	in.Prediction = nil
 	for i := range folded {
 		a := &folded[i]
-		e.describeGroup(a, members, &totals, alerts(in.Alerts).withID(a.id()).Decision)
+		f.describeGroup(a, members, &totals, alerts(in.Alerts).withID(a.id()).Decision)
 		if a.id() == (alertID{name: LossPredicted}) {
 			in.Prediction = new(a.Reason) // The reasons for a reset come last.
 		}
 	}
-	in.Alerts = e.shared.copyOf(folded)
+	in.Alerts = f.shared.copyOf(folded)
 	in.IsSeveral = true
 	awaitsStart := func(m topicAlert) bool { return m.hasStopped() || m.Decision.Plan.MayBeStopped }
 	if mustMove || slices.ContainsFunc(members, awaitsStart) {
 		in.SaidNotToStart = mustMove
 	}
-	in.advanceOverlaps(e.now)
+	in.advanceOverlaps(f.now)
 }
 
 // predictionBesideLoss returns the reason of a LossPredicted page that no topic has, because each topic's prediction has become
@@ -305,7 +331,7 @@ func (in *Incident) predictionBesideLoss(members topicAlerts, mustMove bool) (re
 			return "", false
 		}
 		if m.Name == RecordsLost {
-			deletionIsNear := m.state.Risk != Skipped && m.Decision.Plan.advises > undoLowering
+			deletionIsNear := m.state.Risk != Skipped && m.Decision.Plan.advises > plan.UndoLowering
 			hasLoss, losesMore = true, losesMore || deletionIsNear || m.state.Risk == Losing
 		}
 	}

@@ -50,7 +50,7 @@ func (l *lifecycle) awaitsOffsetsAfterRestart(a *Alert) bool {
 		return false
 	}
 	waited := l.now.Sub(cmp.Or(a.state.AbsentSince, l.now))
-	return waited < l.maxAge && l.offsetsAbsent(a)
+	return waited < l.in.MaxAge && l.offsetsAbsent(a)
 }
 
 // lacksInput reports whether the report lacks an input that is needed to tell whether an alert is over.
@@ -63,7 +63,7 @@ func (l *lifecycle) lacksInput(a *Alert) bool {
 		return false // The operator has removed the limit.
 	}
 	if len(l.pairs) == 0 {
-		return l.groupIsUnreadable(l.Group)
+		return l.report.MayLackOffsetsOf(l.Group, l.snapshot)
 	}
 	// The risk Losing means that the group is still below the log start, so that its loss is not over.
 	isAboutPastLoss := a.Name == RecordsLost && a.state.Risk != Losing
@@ -101,7 +101,7 @@ func (l *lifecycle) pairLacksInput(a *Alert, f *forecast.Pair) bool {
 // offset that looks unused, or that the group keeps committing unchanged (OffsetRenewed), does not count: its expiry
 // time can be unknown even with all inputs present.
 func lacksExpiryTime(f *forecast.Pair) bool {
-	mayExpire := f.Position.IsCommitted() && f.Standing.GroupState == emptyState && !f.Position.Renewed && !f.Position.LooksUnused
+	mayExpire := f.Position.IsCommitted() && f.Standing.GroupState == model.EmptyState && !f.Position.Renewed && !f.Position.LooksUnused
 	return mayExpire && !f.Expiry.At.IsKnown() && !f.Expiry.Estimate.IsKnown()
 }
 

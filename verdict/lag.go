@@ -106,7 +106,7 @@ func (e *evaluation) lagOn(pairs []forecast.Pair, requirement unread.Requirement
 	for i := range pairs {
 		f := &pairs[i]
 		own := PairLag(f, requirement)
-		if e.isStale(f) {
+		if f.IsStale(e.now, e.in.MaxAge) {
 			own = Lag{Partial: true, inUse: own.inUse}
 		}
 		lag.Add(own)

@@ -155,7 +155,7 @@ func (l *lifecycle) lowerToInfo() {
 // followsPage reports whether the owner of a HalfUsed alert is being paged for its group, or the group has run since such a page.
 // As a warning, the alert would reach chat when the page ends, about a lag that someone has just dealt with.
 func (l *lifecycle) followsPage(a *Alert) bool {
-	if l.paged[ownedGroup{l.Group, l.thresholds.Owner}] {
+	if l.past.paged[ownedGroup{l.Group, l.thresholds.Owner}] {
 		return true
 	}
 	isLeftStopped := l.isStillStopped(a) && !l.hasUrgentLoss()

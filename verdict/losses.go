@@ -11,52 +11,13 @@ import (
 	"kafka-retention-exporter/predictor/losses"
 )
 
-// lossList has some of a report's losses, sorted by topic and partition.
-type lossList []*losses.Record
-
-// indexLosses fills e.groupLosses with the report's losses that still matter to a verdict. Those can still grow, have
-// grown within threshold.UnresolvedLoss, or have a skip that goes on warning. It also fills e.rewindable.
-func (e *evaluation) indexLosses() {
-	e.groupLosses = e.lossesByGroup(func(loss *losses.Record) bool {
+// currentLosses returns, by group, the report's losses that still matter to a verdict. Those can still grow, have
+// grown within threshold.UnresolvedLoss, or have a skip that goes on warning.
+func (e *evaluation) currentLosses() map[string]losses.OfGroup {
+	return losses.ByGroup(e.report.Losses, func(loss *losses.Record) bool {
 		isUnresolved := loss.AtGap || e.now.Sub(loss.Updated).Duration() < threshold.UnresolvedLoss
 		return isUnresolved && !loss.OnlyListed() || e.readers.WarnsOfSkip(loss)
 	})
-	e.rewindable = e.lossesByGroup(func(loss *losses.Record) bool { return loss.Skip().OffersRewind() })
-}
-
-// WithAllSkips returns a planner that also rewinds where that is not advised, as after a rewind that a job may have ignored.
-func (p Planner) WithAllSkips() Planner {
-	e := *p.e
-	e.rewindable = e.lossesByGroup((*losses.Record).HasUnreadSkip)
-	p.e = &e
-	return p
-}
-
-// lossesByGroup returns the report's losses that pass a test.
-func (e *evaluation) lossesByGroup(test func(*losses.Record) bool) map[string]lossList {
-	byGroup := map[string]lossList{}
-	for i := range e.report.Losses {
-		if loss := &e.report.Losses[i]; test(loss) {
-			byGroup[loss.Group] = append(byGroup[loss.Group], loss)
-		}
-	}
-	for _, list := range byGroup {
-		slices.SortFunc(list, func(a, b *losses.Record) int { return a.Key().PartitionKey.Compare(b.Key().PartitionKey) })
-	}
-	return byGroup
-}
-
-func (l lossList) onTopic(topic string) lossList {
-	from := sort.Search(len(l), func(i int) bool { return l[i].Topic >= topic })
-	to := sort.Search(len(l), func(i int) bool { return l[i].Topic > topic })
-	return l[from:to]
-}
-
-// onPartition needs a list that has only one topic.
-func (l lossList) onPartition(partition int32) lossList {
-	from := sort.Search(len(l), func(i int) bool { return l[i].Partition >= partition })
-	to := sort.Search(len(l), func(i int) bool { return l[i].Partition > partition })
-	return l[from:to]
 }
 
 // isRecent reports whether a loss has grown so recently that it still pages.
@@ -91,7 +52,7 @@ func (s *situation) hasNotMovedPast(loss *losses.Record) bool {
 // lostBeforeDue reports whether a current loss took records that were not due, and no lowered limit explains that.
 func (s *situation) lostBeforeDue() bool {
 	isEarly := func(loss *losses.Record) bool { return loss.Early && s.isCurrent(loss) }
-	return len(s.lowered[s.Topic]) == 0 && slices.ContainsFunc(s.losses, isEarly)
+	return len(s.in.Changes.Lowered[s.Topic]) == 0 && slices.ContainsFunc(s.losses, isEarly)
 }
 
 // hasSkipped reports whether the group has skipped records of the topic recently, or earlier during the RecordsLost

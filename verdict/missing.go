@@ -47,14 +47,14 @@ func (rf *riskFinder) mayStillNeedSize(f *forecast.Pair) bool {
 // mayLoseSooner reports whether retention.bytes may delete unread or skipped records before any deadline, for lack of a size.
 func (s *situation) mayLoseSooner() bool {
 	return slices.ContainsFunc(s.pairs, func(f *forecast.Pair) bool {
-		return f.MayLoseSooner() && (!f.KeepsUp() || len(s.losses.onPartition(f.Key.Partition)) > 0)
+		return f.MayLoseSooner() && (!f.KeepsUp() || len(s.losses.OnPartition(f.Key.Partition)) > 0)
 	})
 }
 
 // lagsUnderSizeLimit reports whether a group that is expected to read is behind by a known share of retention.bytes. Its
 // forecast misses a rise of the traffic for as long as no new size is read.
 func lagsUnderSizeLimit(f *forecast.Pair) bool {
-	_, isKnown := shareOfSizeLimit(f, f.Backlog.Bytes)
+	_, isKnown := f.ShareOfSizeLimit(f.Backlog.Bytes)
 	return isKnown && f.Status.Expected() && !f.KeepsUp()
 }
 

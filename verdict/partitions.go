@@ -36,8 +36,8 @@ type Partitions struct {
 
 // PartitionsOf returns a Partitions for the verdicts that were made from that report.
 func PartitionsOf(report *forecast.Report) *Partitions {
-	p := &Partitions{evaluation: evaluation{snapshot: &model.Snapshot{}, report: report, now: report.At}}
-	p.evaluation.indexLosses()
+	p := &Partitions{evaluation: evaluation{in: &Input{}, snapshot: &model.Snapshot{}, report: report, now: report.At}}
+	p.evaluation.groupLosses = p.evaluation.currentLosses()
 	return p
 }
 
@@ -45,7 +45,7 @@ func PartitionsOf(report *forecast.Report) *Partitions {
 // has at least one entry, whose risk may be NoRisk or Unknown. The next call overwrites the list.
 func (p *Partitions) Deadlines(v *Verdict, f forecast.Pair) []Deadline {
 	p.situation = situation{
-		evaluation: &p.evaluation, ReaderKey: v.Key(), required: v.Requirement.Required(), losses: p.evaluation.groupLosses[v.Group].onTopic(v.Topic),
+		evaluation: &p.evaluation, ReaderKey: v.Key(), required: v.Requirement.Required(), losses: p.evaluation.groupLosses[v.Group].OnTopic(v.Topic),
 	}
 	p.finder.risks = risks{situation: &p.situation, conditions: p.finder.conditions[:0]}
 	p.pair = f

@@ -6,19 +6,20 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // Plan has the steps that a message advises: the raise of its own topic, and what the offsets need. It never holds an offset. The
 // [GroupPlan] has those, and the raises of the group's other topics.
 type Plan struct {
 	// Raise is nil if no higher retention is needed, or if protect sees to that.
-	Raise *Raise
+	Raise *plan.Raise
 	// ProtectRaises is set if protect has yet to raise the retention, and will do so in time.
 	ProtectRaises bool
 
 	Offsets OffsetsStep
 	// InGroup has the kinds of step in the group's plan that the message lacks.
-	InGroup StepKinds
+	InGroup plan.StepKinds
 	// Group is the name of the group. It is set only for SaveOffsets, Rewind and the raise of a visitor, and if InGroup has a step.
 	Group string
 	// Standing is set for DeleteOffsets.
@@ -36,28 +37,9 @@ type Plan struct {
 	ForVisitor bool
 
 	// advises says whether the alert asks for a raise. isDraft is set until completePlans has added that raise, InGroup and Group.
-	advises raiseNeed
+	advises plan.RaiseNeed
 	isDraft bool
 }
-
-// StepKinds says which kinds of step a [GroupPlan] has, apart from the raise for the topic of a message.
-type StepKinds struct {
-	// OtherRaises is set if the plan raises another topic.
-	OtherRaises bool
-	// Commits is set if the plan has offsets: some must move, can be rewound or are due to expire.
-	Commits bool
-	// Moves is set if an offset must move before the consumers start. A rewind does not count.
-	Moves bool
-	// OnlyBelowLogStart is set if all those offsets are below the log start. A consumer that runs moves past them by itself.
-	OnlyBelowLogStart bool
-	// Rewinds is set if a commit can lead the group back to records that it may have skipped.
-	Rewinds bool
-	// OnSidecars is set beside any other kind if each sidecar has only its own part of the plan.
-	OnSidecars bool
-}
-
-// Any reports whether the plan has a raise or an offset that the message lacks.
-func (k StepKinds) Any() bool { return k.OtherRaises || k.Commits }
 
 // OffsetsStep is what an operator should do with a group's committed offsets.
 type OffsetsStep uint8
@@ -93,37 +75,37 @@ type alertPlanner struct {
 // planFor returns the steps for an alert with the state a, whose message is about lead.
 func planFor(r *risks, lead *condition, a state) Plan {
 	p := alertPlanner{r.situation, r, lead, a}
-	plan := Plan{Retirement: p.retirement(), ForVisitor: p.pager.holdsForVisitor()}
+	steps := Plan{Retirement: p.retirement(), ForVisitor: p.pager.holdsForVisitor()}
 	switch {
 	case lead.risk == Unknown, lead.risk == Failover: // Neither a raise nor a reset helps against these.
 	case lead.id.name == NotConsumed:
-		p.planForUnconsumed(&plan)
+		p.planForUnconsumed(&steps)
 	case lead.risk == Late: // A raise does not help, but the group may need a reset before it starts.
-		p.planOffsets(&plan)
-		plan.isDraft = true
+		p.planOffsets(&steps)
+		steps.isDraft = true
 	default:
-		plan.isDraft = true
-		p.planRaise(&plan)
-		p.planOffsets(&plan)
-		plan.MayBeStopped = lead.risk == Lost && lead.pair.Standing.GroupState == emptyState && !lead.pair.KeepsUp()
+		steps.isDraft = true
+		p.planRaise(&steps)
+		p.planOffsets(&steps)
+		steps.MayBeStopped = lead.risk == Lost && lead.pair.Standing.GroupState == model.EmptyState && !lead.pair.KeepsUp()
 	}
-	return plan
+	return steps
 }
 
 // planRaise notes whether a higher retention helps. It asks for none while protect covers the group, because protect stops managing
 // a topic whose retention someone has changed by hand.
-func (p *alertPlanner) planRaise(plan *Plan) {
+func (p *alertPlanner) planRaise(steps *Plan) {
 	c := p.lead
 	switch {
 	case p.raiseHelps():
-		plan.advises = needsRaise
-	case len(p.lowered[p.Topic]) > 0 && c.risk != OffsetsExpire && c.risk != Tombstones:
-		plan.advises = undoLowering
+		steps.advises = plan.NeedsRaise
+	case len(p.in.Changes.Lowered[p.Topic]) > 0 && c.risk != OffsetsExpire && c.risk != Tombstones:
+		steps.advises = plan.UndoLowering
 	default:
 		return
 	}
 	if p.isCovered() {
-		plan.advises, plan.ProtectRaises = leftToProtect, !p.extended
+		steps.advises, steps.ProtectRaises = plan.LeftToProtect, !p.extended
 	}
 }
 
@@ -149,7 +131,7 @@ func (p *alertPlanner) isCovered() bool {
 	switch {
 	case !isExtended:
 		return p.cover.Raises
-	case !p.cover.Raises && min(until, p.nextLossBelowLogStart()) <= p.now.Add(planHorizon):
+	case !p.cover.Raises && min(until, p.nextLossBelowLogStart()) <= p.now.Add(plan.Horizon):
 		return false // protect is at its cap, or is failing.
 	}
 	return p.thresholds.severityOfDeadline(p.protection.Until, p.lead.pair) != alertconfig.Critical
@@ -168,35 +150,35 @@ func (p *alertPlanner) nextLossBelowLogStart() model.Instant {
 }
 
 // planOffsets adds the step that keeps the group from skipping records when it starts, or that undoes a skip.
-func (p *alertPlanner) planOffsets(plan *Plan) {
+func (p *alertPlanner) planOffsets(steps *Plan) {
 	c := p.lead
 	// A page may have stayed for an offset that looks harmless by itself.
-	mustMove := func(f *forecast.Pair) bool { return !f.Status.Retired() && p.mustMove(f, true) }
+	mustMove := func(f *forecast.Pair) bool { return !f.Status.Retired() && p.planner.MustMove(f, true) }
 	switch {
 	case c.risk == Skipped:
-		plan.Offsets = Rewind
+		steps.Offsets = Rewind
 		// protect keeps a raised retention while a required group can still read skipped records.
 		if p.extended && p.required && slices.ContainsFunc(p.losses, p.readers.WarnsOfSkip) {
-			plan.HeldTopic = p.Topic
+			steps.HeldTopic = p.Topic
 		}
 	case p.startWouldSkip(p.Group), c.risk == Losing && slices.ContainsFunc(p.pairs, mustMove):
-		plan.Offsets = ResetOffsets
+		steps.Offsets = ResetOffsets
 	case c.risk == OffsetsExpired && !p.cover.RestoresOffsets:
-		plan.Offsets = RestoreOffsets
+		steps.Offsets = RestoreOffsets
 	case c.risk == OffsetsExpire && !p.cover.RestoresOffsets:
-		plan.Offsets = SaveOffsets
+		steps.Offsets = SaveOffsets
 		mayPage := p.pager.decide(*c, toRaise).why == PageFollows || p.alert.Cause == Batch
-		plan.MayRunWeekly = p.alert.Severity == alertconfig.Warning && mayPage && !p.snapshot.Groups[p.Group].HasMembers()
+		steps.MayRunWeekly = p.alert.Severity == alertconfig.Warning && mayPage && !p.snapshot.Groups[p.Group].HasMembers()
 	}
 }
 
 // planForUnconsumed adds the step for a NotConsumed alert, which is about records that the group is not expected to read.
-func (p *alertPlanner) planForUnconsumed(plan *Plan) {
+func (p *alertPlanner) planForUnconsumed(steps *Plan) {
 	switch f := p.lead.pair; {
 	case f.Status.Retired():
-		plan.Offsets, plan.Standing = DeleteOffsets, new(StandingOf(f))
+		steps.Offsets, steps.Standing = DeleteOffsets, new(StandingOf(f))
 	case f.Status == forecast.StatusNeverCommitted:
-		plan.Offsets, plan.isDraft = ResetOffsets, true
+		steps.Offsets, steps.isDraft = ResetOffsets, true
 	}
 }
 
@@ -204,7 +186,7 @@ func (p *alertPlanner) planForUnconsumed(plan *Plan) {
 // looks the same. A group is in use if it keeps joining and leaving, commits without joining, or has run and skipped records.
 func (p *alertPlanner) retirement() Retirement {
 	f := p.lead.pair
-	if p.required || f == nil || f.Standing.GroupState != emptyState || f.Standing.GroupKind == model.KindExternal {
+	if p.required || f == nil || f.Standing.GroupState != model.EmptyState || f.Standing.GroupKind == model.KindExternal {
 		return NotRetired
 	}
 	stillCommits := f.Status == forecast.StatusActive && !f.Position.HasExpired() && !p.hasLostAllMembers(f)
@@ -215,4 +197,22 @@ func (p *alertPlanner) retirement() Retirement {
 		return RetireByOverride
 	}
 	return RetireByEither
+}
+
+// startWouldSkip reports whether a consumer of the group would apply auto.offset.reset on a partition that it must read. It looks
+// at all topics, because a group starts on all of them at once. The verdicts of a group follow each other, so it remembers only
+// the answer for the last group.
+func (e *evaluation) startWouldSkip(group string) bool {
+	if e.lastStart.group != model.Known(group) {
+		mustMoveOn := func(v Verdict) bool { return e.planner.MustMoveOn(e.pairsOf(&v), v.Requirement) }
+		wouldSkip := slices.ContainsFunc(verdictsOf(e.verdicts, group), mustMoveOn) || e.planner.MustMoveRemembered(group)
+		e.lastStart = groupStart{model.Known(group), wouldSkip}
+	}
+	return e.lastStart.wouldSkip
+}
+
+// groupStart is an answer of startWouldSkip.
+type groupStart struct {
+	group     model.Maybe[string]
+	wouldSkip bool
 }

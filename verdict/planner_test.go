@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -33,9 +34,9 @@ func (c *cluster) planOf(group string) verdict.GroupPlan {
 	return plan
 }
 
-func startOf(plan verdict.GroupPlan) verdict.Start { return plan.Start(verdict.Choice{}) }
+func startOf(p verdict.GroupPlan) plan.Start { return p.Start(plan.Choice{}) }
 
-func mayStart(plan verdict.GroupPlan) bool { return startOf(plan).Answer == verdict.StartSafe }
+func mayStart(p verdict.GroupPlan) bool { return startOf(p).Answer == plan.StartSafe }
 
 // uncommit removes the offset of a pair whose log has the offsets from 100 to 900. The group must read those from first on.
 func uncommit(f *forecast.Pair, first model.Offset) {
@@ -45,7 +46,7 @@ func uncommit(f *forecast.Pair, first model.Offset) {
 }
 
 // commitsOf lists where a choice moves each partition of orders, and why.
-func commitsOf(plan verdict.GroupPlan, choice verdict.Choice) string {
+func commitsOf(plan verdict.GroupPlan, choice plan.Choice) string {
 	commits, undecided := plan.Commits(choice)
 	var words []string
 	for _, commit := range commits {
@@ -67,7 +68,7 @@ func TestAPlanGivesEachOffsetItsTargetAndReason(t *testing.T) {
 	for name, test := range map[string]struct {
 		arrange   func(*cluster)
 		overrides string
-		choice    verdict.Choice
+		choice    plan.Choice
 		want      string
 		isSafe    bool
 	}{
@@ -82,8 +83,8 @@ func TestAPlanGivesEachOffsetItsTargetAndReason(t *testing.T) {
 			want:    "0:kept>1000 1:never_committed>100",
 		},
 		"older records":            {arrange: passOlder, want: "1:?"},
-		"older records, latest":    {arrange: passOlder, choice: verdict.Choice{AutoOffsetReset: verdict.Latest}, want: "0:kept>1000 1:never_committed>500"},
-		"older records, earliest":  {arrange: passOlder, choice: verdict.Choice{AutoOffsetReset: verdict.Earliest}, want: "0:kept>1000 1:never_committed>100"},
+		"older records, latest":    {arrange: passOlder, choice: plan.Choice{AutoOffsetReset: plan.Latest}, want: "0:kept>1000 1:never_committed>500"},
+		"older records, earliest":  {arrange: passOlder, choice: plan.Choice{AutoOffsetReset: plan.Earliest}, want: "0:kept>1000 1:never_committed>100"},
 		"an override for latest":   {arrange: passOlder, overrides: "auto_offset_reset: latest", want: "0:kept>1000 1:never_committed>500"},
 		"an override for earliest": {arrange: passOlder, overrides: "auto_offset_reset: earliest", want: "0:kept>1000 1:never_committed>100", isSafe: true},
 		"one below the log start, before it counts as stopped": {
@@ -94,7 +95,7 @@ func TestAPlanGivesEachOffsetItsTargetAndReason(t *testing.T) {
 			want: "0:below_log_start>1001 1:kept>1000",
 		},
 		"a skip":               {arrange: skip, isSafe: true},
-		"a skip with a rewind": {arrange: skip, choice: verdict.Choice{Rewind: true}, want: "0:skipped>2000 1:kept>1000", isSafe: true},
+		"a skip with a rewind": {arrange: skip, choice: plan.Choice{Rewind: true}, want: "0:skipped>2000 1:kept>1000", isSafe: true},
 		"due to expire": {
 			arrange: func(c *cluster) { stopUnderKIP848(c, c.in(hour)) },
 			want:    "0:due_to_expire>1000 1:kept>1000", isSafe: true,
@@ -135,8 +136,8 @@ func TestOnlyARewindSetsAnOffsetThatTheExporterNoLongerSees(t *testing.T) {
 	c.fallBehind(hour).Log.Start = offsets(1500)
 	c.skip(&c.report.Pairs[1], 0, hour)
 	c.report.Pairs = c.report.Pairs[:1]
-	plan := c.plan()
-	without, with := commitsOf(plan, verdict.Choice{}), commitsOf(plan, verdict.Choice{Rewind: true})
+	p := c.plan()
+	without, with := commitsOf(p, plan.Choice{}), commitsOf(p, plan.Choice{Rewind: true})
 	if without != "0:below_log_start>1500" || with != without+" 1:skipped>2000" {
 		t.Errorf("without a rewind %q, and with one %q", without, with)
 	}
@@ -158,8 +159,8 @@ func TestAPlanRewindsASkipWhereTheGroupNoLongerHasAnOffset(t *testing.T) {
 		c.skip(f, 0, hour)
 		leaveUnconsumed(f, test.unconsumed)
 		f.Log.End = offsets(80_000)
-		plan := c.plan()
-		if without, with := commitsOf(plan, verdict.Choice{}), commitsOf(plan, verdict.Choice{Rewind: true}); without != test.without || with != test.with {
+		groupPlan := c.plan()
+		if without, with := commitsOf(groupPlan, plan.Choice{}), commitsOf(groupPlan, plan.Choice{Rewind: true}); without != test.without || with != test.with {
 			t.Errorf("%s: without a rewind %q, and with one %q", name, without, with)
 		}
 	}
@@ -175,11 +176,11 @@ func TestAPlanRewindsASkipThatOnlyASampleHasShown(t *testing.T) {
 		skip := c.skip(f, 1000, hour)
 		skip.Updated, skip.JumpedTo = c.now.Add(5000), 70_000
 		f.Position.Offset, f.Log.Start = 1000, offsets(polledStart)
-		plan := c.plan()
-		if got := commitsOf(plan, verdict.Choice{Rewind: true}); got != "0:skipped>2000 1:kept>1000" {
+		groupPlan := c.plan()
+		if got := commitsOf(groupPlan, plan.Choice{Rewind: true}); got != "0:skipped>2000 1:kept>1000" {
 			t.Fatalf("with the log start %d, a rewind commits %q", polledStart, got)
 		}
-		if o := plan.Offsets[0]; o.Committed != offsets(70_000) || o.Rereads != 70_000-66_851 || !c.last[0].Decision.Plan.InGroup.Rewinds {
+		if o := groupPlan.Offsets[0]; o.Committed != offsets(70_000) || o.Rereads != 70_000-66_851 || !c.last[0].Decision.Plan.InGroup.Rewinds {
 			t.Errorf("with the log start %d: %+v and %+v", polledStart, o, c.last[0].Decision.Plan)
 		}
 	}
@@ -247,10 +248,10 @@ func TestAPlanSetsAPartitionWithoutACommitWhetherOrNotAnAlertWarnsOfIt(t *testin
 		c := newCluster(t)
 		leaveUnconsumed(&c.report.Pairs[1], forecast.Unconsumed{Offsets: offsets(9), Deadline: c.in(7 * day)})
 		test.arrange(&c.report.Pairs[1])
-		plan := c.plan()
-		got := commitsOf(plan, verdict.Choice{AutoOffsetReset: verdict.Latest})
-		if got != test.want || mayStart(plan) != (test.want == "") || len(c.last[0].Alerts) > 0 {
-			t.Errorf("%s: got %q, %+v and the alerts %+v, want %q", name, got, startOf(plan), c.last[0].Alerts, test.want)
+		groupPlan := c.plan()
+		got := commitsOf(groupPlan, plan.Choice{AutoOffsetReset: plan.Latest})
+		if got != test.want || mayStart(groupPlan) != (test.want == "") || len(c.last[0].Alerts) > 0 {
+			t.Errorf("%s: got %q, %+v and the alerts %+v, want %q", name, got, startOf(groupPlan), c.last[0].Alerts, test.want)
 		}
 	}
 }
@@ -305,7 +306,7 @@ func (c *cluster) setFreeSpace(free model.Bytes) {
 func (c *cluster) makeRaises(plan verdict.GroupPlan) {
 	for _, r := range plan.Raises {
 		c.setLimits(r.Topic(), r.From.After(r.Limits))
-		c.input.Raised = append(c.input.Raised, r.Topic())
+		c.input.Changes.Raised = append(c.input.Changes.Raised, r.Topic())
 	}
 }
 
@@ -330,15 +331,15 @@ func TestAPlanRaisesEachTopicThatAlertsOrLosesWithinFourHours(t *testing.T) {
 	c.addTopic("billing", "short", byAge(3*hour), 10*minute)
 	c.report.Pairs[1].Status, c.report.Pairs[1].State = forecast.StatusLeft, model.Known(forecast.Lost)
 	c.report.Pairs[3].State = model.Known(forecast.Lost)
-	plan := c.plan()
-	if !slices.Equal(raisedTopics(plan), []string{"alerting", "short"}) || !slices.Equal(plan.LeftOut, []string{"left", "optional"}) || len(plan.Offsets) > 0 {
-		t.Errorf("%+v", plan)
+	groupPlan := c.plan()
+	if !slices.Equal(raisedTopics(groupPlan), []string{"alerting", "short"}) || !slices.Equal(groupPlan.LeftOut, []string{"left", "optional"}) || len(groupPlan.Offsets) > 0 {
+		t.Errorf("%+v", groupPlan)
 	}
-	if want := (verdict.Start{Answer: verdict.StartSafe, Until: c.in(165 * minute), UntilRaised: c.in(9*hour - 15*minute)}); !reflect.DeepEqual(startOf(plan), want) {
-		t.Errorf("the start is %+v, want %+v", startOf(plan), want)
+	if want := (plan.Start{Answer: plan.StartSafe, Until: c.in(165 * minute), UntilRaised: c.in(9*hour - 15*minute)}); !reflect.DeepEqual(startOf(groupPlan), want) {
+		t.Errorf("the start is %+v, want %+v", startOf(groupPlan), want)
 	}
 	message := c.last[0].Decision.Plan
-	if !reflect.DeepEqual(*message.Raise, plan.Raises[0].Raise) || message.InGroup != (verdict.StepKinds{OtherRaises: true}) {
+	if !reflect.DeepEqual(*message.Raise, groupPlan.Raises[0].Raise) || message.InGroup != (plan.StepKinds{OtherRaises: true}) {
 		t.Errorf("the message has %+v", message)
 	}
 	for _, v := range c.last {
@@ -453,9 +454,9 @@ func TestATopicIsLeftToProtectUnlessThatCannotRaiseIt(t *testing.T) {
 	for _, raises := range []bool{true, false} {
 		c := newCluster(t)
 		c.fallBehind(hour)
-		c.input.Cover = func(string, string) verdict.Cover { return verdict.Cover{Matched: true, Raises: raises} }
-		c.input.Extensions = map[string]verdict.Extension{"orders": {
-			Original: &forecast.TopicReport{}, Groups: map[string]verdict.Protection{"billing": {Until: c.in(3 * day)}},
+		c.input.Cover = func(string, string) plan.Cover { return plan.Cover{Matched: true, Raises: raises} }
+		c.input.Changes.Extensions = map[string]plan.Extension{"orders": {
+			Original: &forecast.TopicReport{}, Groups: map[string]plan.Protection{"billing": {Until: c.in(3 * day)}},
 		}}
 		plan := c.plan()
 		byHand := len(plan.Raises) == 1 && plan.Raises[0].EndsProtection && c.last[0].Decision.Plan.Raise != nil
@@ -468,8 +469,8 @@ func TestATopicIsLeftToProtectUnlessThatCannotRaiseIt(t *testing.T) {
 func TestAStartIsSafeNoLongerThanTheProtectionLasts(t *testing.T) {
 	c := newCluster(t)
 	c.addTopic("billing", "orders", byAge(7*day), day)
-	c.input.Extensions = map[string]verdict.Extension{"orders": {
-		Original: &forecast.TopicReport{}, Groups: map[string]verdict.Protection{"billing": {Until: c.in(day)}},
+	c.input.Changes.Extensions = map[string]plan.Extension{"orders": {
+		Original: &forecast.TopicReport{}, Groups: map[string]plan.Protection{"billing": {Until: c.in(day)}},
 	}}
 	if start := startOf(c.plan()); start.Until != c.in(day) {
 		t.Errorf("%+v", start)
@@ -481,7 +482,7 @@ func TestASafeStartEndsNoLaterThanTheDeadlineOfTheVerdict(t *testing.T) {
 		"the end of a protection is unknown": func(c *cluster) {
 			original := *c.stop(hour)
 			c.stop(3 * day)
-			c.input.Extensions = map[string]verdict.Extension{"orders": {Original: &forecast.TopicReport{Pairs: []forecast.Pair{original}}}}
+			c.input.Changes.Extensions = map[string]plan.Extension{"orders": {Original: &forecast.TopicReport{Pairs: []forecast.Pair{original}}}}
 		},
 		"skipped records are deleted first": func(c *cluster) { c.skip(c.pair(), 0, hour) },
 		"the offsets expire first":          func(c *cluster) { c.stop(3 * day).Expiry.At = c.in(hour) },
@@ -489,18 +490,18 @@ func TestASafeStartEndsNoLaterThanTheDeadlineOfTheVerdict(t *testing.T) {
 		c := newCluster(t)
 		c.report.Pairs[0].IfStopped.At, c.report.Pairs[1].IfStopped.At = c.in(7*day), c.in(7*day)
 		arrange(c)
-		if start := startOf(c.plan()); start.Answer != verdict.StartSafe || start.Until != c.in(hour) || c.last[0].Deadline != c.in(hour) {
+		if start := startOf(c.plan()); start.Answer != plan.StartSafe || start.Until != c.in(hour) || c.last[0].Deadline != c.in(hour) {
 			t.Errorf("%s: the start is %+v, and the deadline %v", name, start, c.last[0].Deadline)
 		}
 	}
 }
 
 func TestAPartialPlanCallsNoStartSafe(t *testing.T) {
-	for want, arrange := range map[verdict.GapReason]func(*cluster){
-		verdict.OtherSidecars:  func(c *cluster) { c.input.Part.LeadersOf = model.Known[model.BrokerID](1) },
-		verdict.TopicsExcluded: func(c *cluster) { c.snapshot.Groups["billing"] = model.Group{HasExcludedTopics: true} },
-		verdict.ReadFailed:     func(c *cluster) { c.hide(forecast.Unreadable) },
-		verdict.BeyondLogEnd:   func(c *cluster) { c.pair().Quality.Reason = model.Known(forecast.BeyondEnd) },
+	for want, arrange := range map[plan.GapReason]func(*cluster){
+		plan.OtherSidecars:  func(c *cluster) { c.input.Part.LeadersOf = model.Known[model.BrokerID](1) },
+		plan.TopicsExcluded: func(c *cluster) { c.snapshot.Groups["billing"] = model.Group{HasExcludedTopics: true} },
+		plan.ReadFailed:     func(c *cluster) { c.hide(forecast.Unreadable) },
+		plan.BeyondLogEnd:   func(c *cluster) { c.pair().Quality.Reason = model.Known(forecast.BeyondEnd) },
 	} {
 		c := newCluster(t)
 		arrange(c)
@@ -514,9 +515,9 @@ func TestAPlanWithoutHistorySetsNoOffsetWhereThereIsNoCommit(t *testing.T) {
 	c := newCluster(t)
 	c.fallBehind(hour).Log.Start = offsets(1500)
 	uncommit(&c.report.Pairs[1], 100)
-	plan := c.plan()
-	plan.AddGap(verdict.NoHistory)
-	if got := commitsOf(plan, verdict.Choice{}); got != "0:below_log_start>1500" {
+	p := c.plan()
+	p.AddGap(plan.NoHistory)
+	if got := commitsOf(p, plan.Choice{}); got != "0:below_log_start>1500" {
 		t.Error(got)
 	}
 }
@@ -525,7 +526,7 @@ func TestAGroupThatIsNotWatchedHasNoPlan(t *testing.T) {
 	c := newCluster(t)
 	c.snapshot.GroupsUnwatched = []string{"excluded"}
 	c.after(0)
-	for group, want := range map[string]error{"excluded": verdict.ErrGroupExcluded, "other": verdict.ErrNoSuchGroup} {
+	for group, want := range map[string]error{"excluded": plan.ErrGroupExcluded, "other": plan.ErrNoSuchGroup} {
 		if _, err := verdict.NewPlanner(c.input, c.last).Plan(group); !errors.Is(err, want) {
 			t.Errorf("%s: got %v, want %v", group, err, want)
 		}

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -90,8 +91,8 @@ func TestAnEarlierLimitIsSuggestedOnlyIfItIsFiniteAndFits(t *testing.T) {
 			"/data": {Usable: model.ReadAt(test.free, c.now), Replicas: map[model.PartitionKey]model.Bytes{partition: 10 * gib}},
 		}}}
 		c.report.At = c.now
-		lowered := map[string][]verdict.Lowering{"orders": {{Key: topicconfig.RetentionBytes, From: int64(test.earlier), At: c.now}}}
-		d := c.judge.Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: c.report.Pack(), Lowered: lowered})[0].Decision
+		lowered := map[string][]plan.Lowering{"orders": {{Key: topicconfig.RetentionBytes, From: int64(test.earlier), At: c.now}}}
+		d := c.judge.Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: c.report.Pack(), Changes: plan.Changes{Lowered: lowered}})[0].Decision
 		message := wording.Message(d, wording.NoLogin)
 		if d.SuggestedLimits().Size != test.want || strings.Contains(message, "more disk") != (test.want > 0) {
 			t.Errorf("%s: %s", name, message)

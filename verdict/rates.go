@@ -21,15 +21,10 @@ type Rates struct {
 // that is written. measured is true if some partition with a backlog has a consumption rate above 0.
 func ratesOf(pairs []*forecast.Pair) (r Rates, measured bool) {
 	for _, f := range pairs {
-		written := f.Pace.RecentWritten.Or(f.Log.ProduceRate.Or(0))
-		read := f.Pace.RecentRead.Or(0)
-		if f.KeepsUp() {
-			read = written
-		} else if read > 0 {
-			measured = true
-		}
-		r.Read += max(0, read)
-		r.Written += max(0, written)
+		read, written := f.RecentRates()
+		measured = measured || read > 0 && !f.KeepsUp()
+		r.Read += read
+		r.Written += written
 	}
 	return r, measured
 }

@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 func TestAnExpiryUnderAnOpenAlertChangesItsLabelsWithoutAGap(t *testing.T) {
@@ -49,7 +50,7 @@ func TestAPageOnAnExtendedTopicIsReportedOnlyWithItsReason(t *testing.T) {
 	c.stop(hour)
 	c.expire(c.pair())
 	c.pair().IfStopped.At = c.in(hour)
-	page := c.extended(verdict.Protection{Until: c.in(3 * day)}).Alerts[0]
+	page := c.extended(plan.Protection{Until: c.in(3 * day)}).Alerts[0]
 	if got := page.Reasons(); page.Severity != critical || !slices.Equal(got, []string{"offsets_expired"}) {
 		t.Errorf("the alert is %s with the reasons %q", page.Severity, got)
 	}

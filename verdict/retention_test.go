@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 func TestRetentionAlerts(t *testing.T) {
@@ -35,8 +36,8 @@ func TestAGroupBelowTheLogStartPagesDuringAnExtension(t *testing.T) {
 	c := newCluster(t)
 	c.fallBehind(3 * day)
 	c.expect(0, warning)
-	extensions := map[string]verdict.Extension{"orders": {Original: &forecast.TopicReport{}}}
-	if v := new(verdict.Judge).Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: c.report.Pack(), Extensions: extensions})[0]; v.Severity != critical {
+	extensions := map[string]plan.Extension{"orders": {Original: &forecast.TopicReport{}}}
+	if v := new(verdict.Judge).Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: c.report.Pack(), Changes: plan.Changes{Extensions: extensions}})[0]; v.Severity != critical {
 		t.Errorf("the verdict is %+v", v)
 	}
 }

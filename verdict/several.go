@@ -51,14 +51,14 @@ type incidentTotals struct {
 }
 
 // lossesFrom returns the time from which a loss belongs to some alert of an incident.
-func (e *evaluation) lossesFrom(members topicAlerts) model.Instant {
-	from := e.now
+func (f *incidentFolder) lossesFrom(members topicAlerts) model.Instant {
+	from := f.now
 	for _, m := range members {
 		from = min(from, m.state.Since.Add(-model.MillisOf(threshold.RecentLoss)))
 		if m.Name != RecordsLost && m.state.Risk != Skipped {
 			continue
 		}
-		for _, loss := range e.groupLosses[m.verdict.Group].onTopic(m.verdict.Topic) {
+		for _, loss := range f.currentLosses[m.verdict.Group].OnTopic(m.verdict.Topic) {
 			if loss.AtGap || loss.Skip().IsRisk() {
 				from = min(from, loss.Updated)
 			}
@@ -68,15 +68,12 @@ func (e *evaluation) lossesFrom(members topicAlerts) model.Instant {
 }
 
 // totalsOf counts from the list of losses, which also has the topics whose alerts have ended.
-func (e *evaluation) totalsOf(in *Incident) (t incidentTotals) {
-	if e.countedLosses == nil {
-		e.countedLosses = e.lossesByGroup(func(loss *losses.Record) bool { return !loss.OnlyListed() || loss.Skip().IsRisk() })
-	}
-	for _, loss := range e.countedLosses[in.Group] {
-		if loss.Updated < in.LossesFrom || e.settings.For(in.Group, loss.Topic).Owner != in.Owner {
+func (f *incidentFolder) totalsOf(in *Incident) (t incidentTotals) {
+	for _, loss := range f.countedLosses()[in.Group] {
+		if loss.Updated < in.LossesFrom || f.readers.Settings.For(in.Group, loss.Topic).Owner != in.Owner {
 			continue
 		}
-		if e.readers.Of(e.snapshot, in.Group, loss.Topic).Exempt() {
+		if f.readers.Of(f.snapshot, in.Group, loss.Topic).Exempt() {
 			continue
 		}
 		t.lost.add(loss)
@@ -123,22 +120,22 @@ func (a *Alert) covers(m topicAlert) bool {
 }
 
 // describeGroup sets the deadline and the decision of an alert about a whole group. before is its last decision, or nil.
-func (e *evaluation) describeGroup(a *Alert, members topicAlerts, totals *incidentTotals, before *Decision) {
+func (f *incidentFolder) describeGroup(a *Alert, members topicAlerts, totals *incidentTotals, before *Decision) {
 	covered := members.where(a.covers)
 	if len(covered) == 0 {
 		covered = members.where(func(m topicAlert) bool { return m.Name == RecordsLost }) // Each of these is about a skip.
 	}
 	own := covered.where(func(m topicAlert) bool { return m.id() == a.id() })
 	atRisk := covered.where(func(m topicAlert) bool { return m.Deadline != never() })
-	urgent := e.mostUrgent(covered, before)
+	urgent := f.mostUrgent(covered, before)
 	lead := urgent
 	if skips := own.where(func(m topicAlert) bool { return m.state.Risk == Skipped }); a.Reason == skippedReason && len(skips) > 0 {
-		lead = e.mostUrgent(skips, before)
+		lead = f.mostUrgent(skips, before)
 	}
 
 	several := &Several{
 		Topics: own.topics(), Urgent: urgent.verdict.Topic, AtRisk: len(atRisk.topics()), Skipped: totals.skipped,
-		PartlyEstimated: totals.hasExact && totals.hasEstimate, OnSidecar: e.part.LeadersOf.IsKnown(),
+		PartlyEstimated: totals.hasExact && totals.hasEstimate, OnSidecar: f.onSidecar,
 	}
 	switch a.id() {
 	case alertID{name: RecordsLost}:
@@ -150,7 +147,7 @@ func (e *evaluation) describeGroup(a *Alert, members topicAlerts, totals *incide
 	a.Deadline = slices.MinFunc(covered, byDeadline).Deadline
 	d := *lead.Decision
 	several.IsRestored, d.Saved = d.Saved != nil, nil
-	d.Alert, d.Several, d.Address, d.Part = a.Name, several, e.address, model.Part{}
+	d.Alert, d.Several, d.Address, d.Part = a.Name, several, f.address, model.Part{}
 	d.HasDeadline = a.Deadline.Or(model.Forever) != model.Forever
 	d.Plan = planOfGroup(lead, covered)
 	d.Plan.InGroup.OnSidecars = several.OnSidecar
@@ -200,14 +197,14 @@ func byDeadline(a, b topicAlert) int { return compareDeadlines(a.Deadline, b.Dea
 
 // mostUrgent returns the alert with the earliest deadline. The topic of the last decision stays while its deadline is later by
 // at most a minute, or by a twentieth of the time left, because each new message starts a new series.
-func (e *evaluation) mostUrgent(candidates topicAlerts, before *Decision) topicAlert {
+func (f *incidentFolder) mostUrgent(candidates topicAlerts, before *Decision) topicAlert {
 	first := slices.MinFunc(candidates, byDeadline)
 	earliest := first.Deadline.Or(model.Forever)
 	if before == nil || earliest == model.Forever {
 		return first
 	}
 	const minute = 60_000
-	nearlyAsEarly := max(earliest, e.now).Add(max(minute, earliest.Sub(e.now)/20))
+	nearlyAsEarly := max(earliest, f.now).Add(max(minute, earliest.Sub(f.now)/20))
 	stays := func(m topicAlert) bool {
 		return m.verdict.Topic == before.Several.Urgent && m.Deadline.Or(model.Forever) <= nearlyAsEarly
 	}

@@ -6,6 +6,8 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // situation is what one report shows about one group on one topic, and what the operator has said about it. It lasts for
@@ -14,7 +16,7 @@ type situation struct {
 	*evaluation
 	model.ReaderKey
 	pairs    []*forecast.Pair // pairs has a forecast for each partition, in ascending order.
-	losses   lossList         // losses are the group's recent or recoverable losses on the topic.
+	losses   losses.OfGroup   // losses are the group's recent or recoverable losses on the topic.
 	previous alerts           // previous are the alerts of the last verdict, the most urgent first.
 	// thresholds and pager are set once the risks are listed.
 	thresholds thresholds
@@ -25,8 +27,8 @@ type situation struct {
 	maxLag model.Millis
 	// extended is set if protect has raised the topic's retention. The forecasts in pairs then assume the original one.
 	extended   bool
-	protection Protection
-	cover      Cover
+	protection plan.Protection
+	cover      plan.Cover
 	departures *departures
 }
 
@@ -38,16 +40,13 @@ func (s *situation) previousCause() Cause {
 	return s.previous[0].state.Cause
 }
 
-// emptyState is Kafka's state of a group without members.
-const emptyState = "Empty"
-
 // hasLostAllMembers reports whether the group had members and has none at present. A group that commits offsets without
 // ever joining does not count: Kafka always lists it as Empty, and without a protocol type.
 func (s *situation) hasLostAllMembers(f *forecast.Pair) bool {
 	if f.State == model.Known(forecast.Empty) {
 		return true
 	}
-	return f.Standing.GroupState == emptyState && s.snapshot.Groups[s.Group].ProtocolType != ""
+	return f.Standing.GroupState == model.EmptyState && s.snapshot.Groups[s.Group].ProtocolType != ""
 }
 
 // hasLeftTopic reports whether the group has members, and it is known that none of them subscribes to the topic.
@@ -109,4 +108,16 @@ func partitionsOf(pairs []*forecast.Pair) []int32 {
 		numbers[i] = f.Key.Partition
 	}
 	return numbers
+}
+
+// protectedDeadline returns the deadline of c, allowing for a retention that protect has raised. c.deadline assumes the
+// original retention, but a deletion comes no earlier than the end of the group's protection.
+func (s *situation) protectedDeadline(c *condition) model.Maybe[model.Instant] {
+	until, protected := s.protection.Until.Get()
+	deadline, known := c.deadline.Get()
+	raisePostponesIt := c.risk == Retention || c.risk == RetentionUsed || c.risk == OffsetsExpired
+	if protected && known && raisePostponesIt {
+		return model.Known(max(deadline, until))
+	}
+	return c.deadline
 }

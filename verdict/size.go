@@ -21,23 +21,17 @@ func (t *thresholds) pageGate(f *forecast.Pair) float64 {
 	if f.Log.Basis.Has(logs.Unconfirmed) {
 		return math.Inf(1)
 	}
-	recoveredFrom, known := shareOfSizeLimit(f, f.Pace.RecoveredFrom)
+	recoveredFrom, known := f.ShareOfSizeLimit(f.Pace.RecoveredFrom)
 	if !known || recoveredFrom < t.warnGate() {
 		return t.warnGate()
 	}
 	return min(recoveredFrom+gateMargin, maxGate)
 }
 
-// shareOfSizeLimit returns some bytes as a share of the pair's retention.bytes, if both are known.
-func shareOfSizeLimit(f *forecast.Pair, bytes model.Maybe[model.Bytes]) (share float64, known bool) {
-	limit := f.Log.RetentionBytes.Or(0)
-	return float64(bytes.Or(0)) / float64(limit), bytes.IsKnown() && limit > 0
-}
-
 // deadlineAtGate returns the deadline by which a coming deletion is judged. While the backlog is below the gate, a share
 // of retention.bytes, that is no earlier than retention.ms can delete the next unread record.
 func (t *thresholds) deadlineAtGate(f *forecast.Pair, deadline model.Instant, gate float64) model.Instant {
-	share, known := shareOfSizeLimit(f, f.BytesOfLimit())
+	share, known := f.ShareOfSizeLimit(f.BytesOfLimit())
 	mayHaveReached := !known || share >= gate
 	if mayHaveReached && !math.IsInf(gate, 0) {
 		return deadline

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/losses"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -34,7 +35,7 @@ type Threat struct {
 	// or 0 if its wait has fallen somewhat below the limit.
 	MaxLag, WaitedOver model.Millis
 	// Lowered has the topic's retention limits that were lowered lately.
-	Lowered []Lowering
+	Lowered []plan.Lowering
 	// Extended is set if protect has raised the topic's retention. ProtectedUntil is when that stops protecting the group.
 	Extended       bool
 	ProtectedUntil model.Maybe[model.Instant]
@@ -136,7 +137,7 @@ func threatOf(r *risks, c *condition) Threat {
 	}
 	isMatterOfRetention := c.risk != OffsetsExpire && c.risk != Tombstones && c.risk != Late && c.id.name != NotConsumed
 	if isMatterOfRetention {
-		t.Lowered = r.lowered[r.Topic]
+		t.Lowered = r.in.Changes.Lowered[r.Topic]
 	}
 	switch c.risk {
 	case Retention, RetentionUsed, Losing:
@@ -228,7 +229,7 @@ func countToState(present, stated int64) int64 {
 func deletionOf(s *situation, c *condition) *Deletion {
 	f := c.pair
 	// While protect has raised the retention, f assumes the original retention, unless the group is below the log start.
-	d := &Deletion{Limits: limitsOf(f), Original: s.extended && f.State != model.Known(forecast.Lost)}
+	d := &Deletion{Limits: plan.LimitsOf(f), Original: s.extended && f.State != model.Known(forecast.Lost)}
 	d.ByAge = c.byAge
 	d.Aged = c.byAge && c.deadline.Or(0) <= s.now
 	switch rule := f.IfStopped.Rule.Or(0); {
@@ -259,7 +260,7 @@ func lostRecords(s *situation, c *condition) *LostRecords {
 		if s.isCurrent(loss) {
 			sum.add(loss)
 			// A group that is overtaken again and again may also have had gaps that were too small to detect.
-			isOneOfASeries := !s.isRecent(loss) && !s.hasNotMovedPast(loss) && len(s.losses.onPartition(loss.Partition)) > 1
+			isOneOfASeries := !s.isRecent(loss) && !s.hasNotMovedPast(loss) && len(s.losses.OnPartition(loss.Partition)) > 1
 			sum.IsEstimate = sum.IsEstimate || isEstimate(loss) || isOneOfASeries
 			sum.CanGrow = sum.CanGrow || s.hasNotMovedPast(loss)
 			sum.Recreated = sum.Recreated || loss.TopicDeleted

@@ -35,7 +35,7 @@ func (c backlogCourse) next(s *situation) backlogCourse {
 	c.committed = committed
 	switch goesOn := (unread < c.extreme) == c.shrinks(); {
 	case goesOn:
-	case s.now.Sub(c.extremeAt) <= threshold.NoisePolls*s.poll:
+	case s.now.Sub(c.extremeAt) <= threshold.NoisePolls*s.in.Poll:
 		return c
 	case c.shrinks():
 		c.shrinksSince = 0
@@ -48,7 +48,7 @@ func (c backlogCourse) next(s *situation) backlogCourse {
 
 // setTrend sets the trend of a finished verdict, and its time to catch up.
 func (d *diagnosis) setTrend(v *Verdict) {
-	if !v.lag.IsBehind(d.poll) {
+	if !v.lag.IsBehind(d.in.Poll) {
 		v.course = backlogCourse{}
 		return
 	}
@@ -90,7 +90,7 @@ func (d *diagnosis) hasStuckPartition(v *Verdict) bool {
 	var behind, still int
 	stillSince := model.Forever
 	for _, f := range d.pairs {
-		if !PairLag(f, v.Requirement).IsBehind(d.poll) {
+		if !PairLag(f, v.Requirement).IsBehind(d.in.Poll) {
 			continue
 		}
 		behind++
@@ -100,7 +100,7 @@ func (d *diagnosis) hasStuckPartition(v *Verdict) bool {
 		}
 	}
 	waited := d.now.Sub(max(stillSince, v.course.shrinksSince))
-	waitsForTurn := v.course.shrinks() && still < behind && waited <= threshold.MaxTurnUnits*d.poll
+	waitsForTurn := v.course.shrinks() && still < behind && waited <= threshold.MaxTurnUnits*d.in.Poll
 	return still > 0 && !waitsForTurn
 }
 
@@ -114,5 +114,5 @@ func (d *diagnosis) standsStill(f *forecast.Pair) bool {
 	case f.Status == forecast.StatusStopped || f.Position.HasExpired():
 		return true
 	}
-	return d.now.Sub(f.Pace.ProgressAt.Or(d.now)) > threshold.NoisePolls*d.poll
+	return d.now.Sub(f.Pace.ProgressAt.Or(d.now)) > threshold.NoisePolls*d.in.Poll
 }

@@ -48,7 +48,6 @@ const tombstoneDivisor = 5
 const (
 	rateTolerance   = 0.2 // rateTolerance applies to the rates at which records are read and written.
 	countTolerance  = 0.2 // countTolerance applies to the records that a start would skip.
-	diskTolerance   = 0.3 // diskTolerance applies to the disk space that a higher retention needs.
 	periodTolerance = 0.3 // periodTolerance applies to the time to catch up, and to that between a group's departures.
 )
 
@@ -59,22 +58,3 @@ const behindShare = 0.9
 // comparableLag decides which other partitions an alert's message names as lagging. Their lag must be at least this
 // fraction of the lag on the partition that the alert is about, with both lags measured as shares of the retention.
 const comparableLag = 0.5
-
-// A suggested retention stays while it is at least keptShare of what would be suggested afresh.
-const keptShare = 0.5
-
-// A lag below smallLag, as a share of the retention, does not show which limit binds.
-const smallLag = 0.25
-
-// A plan raises each topic on which retention may delete unread records within planHorizon. A raise leaves raiseReserve to a
-// group that reads nothing, so that the topic then needs none. It stays while it leaves leastReserve, and while no lag takes up more
-// than mostUsedAfterRaise of it, which is well below the share that warns.
-const (
-	planHorizon        = 4 * 60 * minute
-	leastReserve       = 5 * 60 * minute
-	raiseReserve       = 6 * 60 * minute
-	mostUsedAfterRaise = 0.4
-)
-
-// In a surge, a suggested retention buys at least surgeReserve.
-const surgeReserve = 12 * 60 * minute

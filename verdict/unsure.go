@@ -34,7 +34,7 @@ func (r *risks) unsureLosses(open alerts) (losses []UnsureLoss) {
 		if from, isUnsure := r.unsureExpiry(f).Get(); isUnsure {
 			losses = append(losses, UnsureLoss{f.Key.Partition, expiryUnknown, from})
 		}
-		if len(r.losses.onPartition(f.Key.Partition)) == 0 {
+		if len(r.losses.OnPartition(f.Key.Partition)) == 0 {
 			continue
 		}
 		isUnsureSkip := func(c *condition) bool { return c.pair == f && c.isReportedSkip(open) && !c.isDatedCertainSkip() }

@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/unread"
 )
 
@@ -63,7 +64,7 @@ type Verdict struct {
 	// The next fields are set only if the group has an alert on some topic. inPlan is set if its plan raises this topic or moves
 	// an offset there, and needsRaise if it asks for a raise. raise is that of the topic, if one fits.
 	inPlan, needsRaise bool
-	raise              *Raise
+	raise              *plan.Raise
 }
 
 // InPlan reports whether the group has an alert, and its plan raises the verdict's topic or moves an offset there.

@@ -31,7 +31,7 @@ func IsVisitor(verdicts []Verdict, group, topic string) bool {
 
 // isVisitor reports whether the group is a visitor without members. s.thresholds must be set.
 func (s *situation) isVisitor() bool {
-	if s.cover.Matched || s.established[s.Group] || s.snapshot.Groups[s.Group].HasMembers() {
+	if s.cover.Matched || s.past.established[s.Group] || s.snapshot.Groups[s.Group].HasMembers() {
 		return false
 	}
 	if len(s.pairs) == 0 { // Its offsets cannot be read, so it stays what it was.
@@ -52,8 +52,8 @@ func (t *thresholds) isPastVisit(f *forecast.Pair) bool {
 // isEstablished reports whether a new group is no visitor for good, because it has paged or has run past its page threshold.
 // The threshold alone would not show that later, since it grows when someone raises the retention.
 func (s *situation) isEstablished(v *Verdict) bool {
-	if s.established[s.Group] || len(v.Alerts) == 0 || len(s.pairs) == 0 {
-		return s.established[s.Group]
+	if s.past.established[s.Group] || len(v.Alerts) == 0 || len(s.pairs) == 0 {
+		return s.past.established[s.Group]
 	}
 	usedFor, isNew := s.pairs[0].Standing.UsedFor.Get()
 	dependsOnRetention := usedFor.Duration() < s.thresholds.Page && slices.ContainsFunc(s.pairs, s.thresholds.isPastVisit)

@@ -27,32 +27,32 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		unreadable := objection.List{{Kind: objection.Unseen, Effect: objection.Doubts, Detail: "its config cannot be read"}}
 		return raise.with(r.settle(unreadable, longestSettle, in.Report.At))
 	}
-	plan := r.plan(topic, ranges, brokerDefaults)
-	raise.plan, raise.whatIf = plan, r.whatIfCommand(plan, in.Snapshot)
-	raise.restore.Limits, raise.restore.NeedsTopic, raise.restore.Command = plan.changes, r.whyOnlyByName(plan), plan.command
+	wayBack := r.wayBack(topic, ranges, brokerDefaults)
+	raise.wayBack, raise.whatIf = wayBack, r.whatIfCommand(wayBack, in.Snapshot)
+	raise.restore.Limits, raise.restore.NeedsTopic, raise.restore.Command = wayBack.changes, r.whyOnlyByName(wayBack), wayBack.command
 
-	forecasts := in.AllUnder(r.Topic, plan.limits)
-	all := r.objections(in, plan, forecasts)
+	forecasts := in.AllUnder(r.Topic, wayBack.limits)
+	all := r.objections(in, wayBack, forecasts)
 	if atRisk := all.Of(objection.Loses, objection.WouldAlert, objection.Skipped, objection.Expired).Groups(); len(atRisk) > 0 {
 		r.Behind = sortedSet(append(r.Behind, atRisk...))
 		r.Behind = r.Behind[:min(len(r.Behind), maxGroups)]
 		r.LastAtRisk = in.Report.At
 	}
 	raise.restore.Readers = judgedReaders(&in.Poll, r.Topic, forecasts)
-	return raise.with(r.settle(all, plan.settlingTime(in.Interval), in.Report.At))
+	return raise.with(r.settle(all, wayBack.settlingTime(in.Interval), in.Report.At))
 }
 
-// objections returns what speaks against a plan. forecasts are those of all groups under its limits.
-func (r *record) objections(in *Input, plan plan, forecasts *forecast.TopicReport) objection.List {
+// objections returns what speaks against a way back. forecasts are those of all groups under its limits.
+func (r *record) objections(in *Input, wayBack wayBack, forecasts *forecast.TopicReport) objection.List {
 	habits := in.Habits.Readers(r.Topic, in.Snapshot, in.Report)
 	q := lowering.Question{
-		Asker: lowering.Rollback, Topic: r.Topic, Present: plan.present, Lower: plan.limits, Forecasts: forecasts,
-		Habits: habits, Remarks: habits.Judge(plan.limits, readers.Rollback()),
+		Asker: lowering.Rollback, Topic: r.Topic, Present: wayBack.present, Lower: wayBack.limits, Forecasts: forecasts,
+		Habits: habits, Remarks: habits.Judge(wayBack.limits, readers.Rollback()),
 	}
 	q.Found.Add(objection.WouldAlert, r.wouldAlert(in, forecasts)...)
 	for _, read := range in.Snapshot.Topics[r.Topic].Settings {
 		settings, _ := read.Get()
-		q.Found.AddDetails(objection.LocalLimit, topicconfig.LocalConflicts(settings, plan.limits)...)
+		q.Found.AddDetails(objection.LocalLimit, topicconfig.LocalConflicts(settings, wayBack.limits)...)
 	}
 	r.forgetReturned(forecasts, in.Readers)
 	for _, group := range r.Behind {
@@ -127,10 +127,10 @@ func (r *record) settle(all objection.List, wait model.Millis, now model.Instant
 }
 
 // whyOnlyByName says in whole sentences why the command restores the topic only with --topic, or returns "".
-func (r *record) whyOnlyByName(plan plan) string {
+func (r *record) whyOnlyByName(wayBack wayBack) string {
 	switch {
-	case plan.fallenDefault != "":
-		return plan.fallenDefault
+	case wayBack.fallenDefault != "":
+		return wayBack.fallenDefault
 	case r.ChangedLater:
 		return "Its limits were changed while no alert called for that, so someone may want to keep them."
 	}

@@ -33,8 +33,8 @@ type Raise struct {
 	groups []string // groups are those for which it was raised. It is empty if they are unknown.
 	change string   // change is the first sentence of Message, which says what was raised.
 	// whatIf is the command that judges a rollback by all groups and partitions, if this exporter watches only some.
-	whatIf string
-	plan   plan
+	whatIf  string
+	wayBack wayBack
 	// restore has the fields of a Restore that depend on neither the objections nor a later poll.
 	restore Restore
 }
@@ -79,11 +79,11 @@ func (r Raise) with(all objection.List) Raise {
 	}
 	cautions := cautionsOf(all)
 	r.Caution = strings.Join(cautions, " ")
-	r.Message = strings.Join(slices.Concat([]string{r.change, "The old retention is safe again."}, r.plan.notes, cautions, []string{
+	r.Message = strings.Join(slices.Concat([]string{r.change, "The old retention is safe again."}, r.wayBack.notes, cautions, []string{
 		"To keep the raise, do nothing: this notice ends after " + human.Duration(keptAfterSafe) + ".",
-		"The rollback deletes " + advice.RecordsBeyond(r.plan.limits.Age, r.plan.limits.Size) + ":",
+		"The rollback deletes " + advice.RecordsBeyond(r.wayBack.limits.Age, r.wayBack.limits.Size) + ":",
 	}), " ")
-	r.Command, r.Strimzi = r.plan.command.Shell, r.plan.command.Strimzi
+	r.Command, r.Strimzi = r.wayBack.command.Shell, r.wayBack.command.Strimzi
 	return r
 }
 

@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -194,14 +195,14 @@ func (r *record) isReported() bool {
 }
 
 // Lowered returns, by topic, the retention limits that were lowered within acceptLoweredAfter and are still low.
-func (t *Tracker) Lowered() map[string][]verdict.Lowering {
+func (t *Tracker) Lowered() map[string][]plan.Lowering {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	lowered := map[string][]verdict.Lowering{}
+	lowered := map[string][]plan.Lowering{}
 	for name, r := range t.records {
 		for i, k := range topicconfig.Keys() {
 			if l := r.Limits[i]; l.LoweredAt != 0 && !r.Extended {
-				lowered[name] = append(lowered[name], verdict.Lowering{Key: k, From: k.Normalize(l.Old.Value), At: l.LoweredAt})
+				lowered[name] = append(lowered[name], plan.Lowering{Key: k, From: k.Normalize(l.Old.Value), At: l.LoweredAt})
 			}
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // recoveryRoute answers with 404 and a reason for a group that the exporter does not watch.
@@ -40,5 +40,5 @@ func (c *Cluster) Recovery(ctx context.Context, group string) (answers.Recovery,
 	if err := c.connectionError(); err != nil {
 		return answers.Recovery{}, err
 	}
-	return query.Recovery(c.engine.ResultUnder(*c.alerts), now(), group, verdict.NoHistory)
+	return query.Recovery(c.engine.ResultUnder(*c.alerts), now(), group, plan.NoHistory)
 }

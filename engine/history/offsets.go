@@ -152,7 +152,7 @@ func moveOf(last position, f *forecast.Pair) Kind {
 // lacksConsumer reports whether a group that joins has no members, and is no job that runs between two polls.
 func lacksConsumer(f *forecast.Pair) bool {
 	joins := !f.Standing.NeverJoined && f.Standing.GroupKind != model.KindExternal
-	return joins && f.Standing.GroupState == "Empty" && f.State != model.Known(forecast.Batch)
+	return joins && f.Standing.GroupState == model.EmptyState && f.State != model.Known(forecast.Batch)
 }
 
 // hasStopped is [forecast.Pair.HasStopped] without the partitions on which a running group has never committed. It also holds

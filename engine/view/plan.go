@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -15,11 +16,11 @@ func (v *View) Last() *engine.Result { return &v.published.Result }
 
 // GroupPlan is [engine.Result.GroupPlan]. The plan is partial if the last poll is too old.
 func (v *View) GroupPlan(group string) (verdict.GroupPlan, error) {
-	plan, err := v.Last().GroupPlan(group)
+	p, err := v.Last().GroupPlan(group)
 	if err == nil && !v.Current() {
-		plan.AddGap(verdict.StalePoll)
+		p.AddGap(plan.StalePoll)
 	}
-	return plan, err
+	return p, err
 }
 
 // RewindPlans returns the offsets of each group that has one of these losses and can be rewound, in the order of the losses.
@@ -55,16 +56,16 @@ func RewindCommands(result *engine.Result) func(*losses.Record) string {
 		if !r.HasUnreadSkip() {
 			return ""
 		}
-		plan, isPlanned := plans[r.Group]
+		groupPlan, isPlanned := plans[r.Group]
 		if !isPlanned {
-			plan = planner().Offsets(r.Group)
-			plans[r.Group] = plan
+			groupPlan = planner().Offsets(r.Group)
+			plans[r.Group] = groupPlan
 		}
-		i, found := slices.BinarySearchFunc(plan.Offsets, r.Key().PartitionKey, verdict.PlannedOffset.Compare)
+		i, found := slices.BinarySearchFunc(groupPlan.Offsets, r.Key().PartitionKey, plan.PlannedOffset.Compare)
 		if !found {
 			return ""
 		}
-		plan.Offsets = plan.Offsets[i : i+1]
-		return wording.RewindCommand(plan)
+		groupPlan.Offsets = groupPlan.Offsets[i : i+1]
+		return wording.RewindCommand(groupPlan)
 	}
 }

@@ -3,6 +3,7 @@ package forecast
 // This file adds what Kafka shows about records that a group leaves unread for good. No alert depends on it.
 
 import (
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 	"kafka-retention-exporter/predictor/readers"
@@ -37,4 +38,27 @@ func (fc *forecaster) addEvidence(e *readers.Entry, f *Pair) {
 		haveJustCome := sawArrival && fc.Now.Sub(cameAfter) <= CommitLagAge
 		f.Backlog.CommitIsNotDue = !pairstate.ConsumersLeft(g) && (haveJustCome || fc.unreadFrom(f.Position.Offset).recent)
 	}
+}
+
+// MayHaveLag reports whether the pair has unread offsets in the log, or its lag is unknown.
+func (f *Pair) MayHaveLag() bool { return f.Lag().Or(1) > 0 }
+
+// IsStale reports whether the inputs of the forecast are older than maxAge. With 0, they never are.
+func (f *Pair) IsStale(now model.Instant, maxAge model.Millis) bool {
+	return maxAge != 0 && now.Sub(f.InputsAt(now)) > maxAge
+}
+
+// ShareOfSizeLimit returns some bytes as a share of the pair's retention.bytes, if both are known.
+func (f *Pair) ShareOfSizeLimit(bytes model.Maybe[model.Bytes]) (share float64, known bool) {
+	limit := f.Log.RetentionBytes.Or(0)
+	return float64(bytes.Or(0)) / float64(limit), bytes.IsKnown() && limit > 0
+}
+
+// RecentRates returns the records that are read and written each second. A group that keeps up reads all that is written.
+func (f *Pair) RecentRates() (read, written float64) {
+	written = max(0, f.Pace.RecentWritten.Or(f.Log.ProduceRate.Or(0)))
+	if f.KeepsUp() {
+		return written, written
+	}
+	return max(0, f.Pace.RecentRead.Or(0)), written
 }

@@ -258,3 +258,18 @@ type GroupOutlook struct {
 	// OffsetsRetention is the shortest offsets.retention.minutes of the brokers.
 	OffsetsRetention model.Millis
 }
+
+// MayLackOffsetsOf reports whether a group may have committed offsets that the report lacks: either they could not be
+// determined, or the group is missing from the snapshot after a request for the groups has failed.
+func (r *Report) MayLackOffsetsOf(group string, s *model.Snapshot) bool {
+	if reason, unknown := r.UnknownGroups[group]; unknown {
+		// A group that commits nothing has no offsets to miss.
+		return reason != NoCommit
+	}
+	if _, listed := s.Groups[group]; listed {
+		return false
+	}
+	return slices.ContainsFunc(s.Problems, func(p model.Problem) bool {
+		return p.Stage == model.StageGroups && (p.Group == "" || p.Group == group)
+	})
+}

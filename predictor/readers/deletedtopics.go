@@ -229,7 +229,7 @@ func offsetsAreKnown(s *model.Snapshot, group string) bool {
 		_, fresh := g.OffsetsRead.FreshSince(s.Started)
 		return fresh
 	}
-	if _, filtered := slices.BinarySearch(s.GroupsUnwatched, group); filtered || !s.Shard.Owns(group) {
+	if !s.WatchesGroup(group) {
 		return false
 	}
 	return expiry.ListedAll(s)

@@ -20,6 +20,7 @@ import (
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -49,10 +50,10 @@ func (p expiredPlans) Latest(context.Context) (recovery.Answer, error) {
 	const week = 7 * 24 * 3_600_000
 	for i, topic := range p.topics {
 		from, to := topicconfig.Limits{Age: week}, topicconfig.Limits{Age: 2*week + model.Millis(i)}
-		a.Plan.Raises = append(a.Plan.Raises, verdict.PlannedRaise{Raise: verdict.NewRaise(topic, from, to, false)})
+		a.Plan.Raises = append(a.Plan.Raises, plan.PlannedRaise{Raise: plan.NewRaise(topic, from, to, false)})
 		for partition := range int32(2) {
 			key := model.PartitionKey{Topic: topic, Partition: partition}
-			a.Plan.Offsets = append(a.Plan.Offsets, verdict.PlannedOffset{PartitionKey: key, Reason: verdict.OffsetExpired})
+			a.Plan.Offsets = append(a.Plan.Offsets, plan.PlannedOffset{PartitionKey: key, Reason: plan.OffsetExpired})
 		}
 	}
 	return a, nil

@@ -13,7 +13,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/execute"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // maxFollowUps is how often in a row an offset follows a log start that has moved.
@@ -50,7 +50,7 @@ func (r *run) commitAndConfirm(ctx context.Context, commits map[model.PartitionK
 	if errors.Is(waitErr, execute.ErrInterrupted) {
 		return waitErr
 	}
-	if waitErr == nil && !r.plan().HasGap(verdict.NoHistory) {
+	if waitErr == nil && !r.plan().HasGap(plan.NoHistory) {
 		r.report("The exporter shows the new offsets.")
 	}
 	// During the wait, a log start may have moved again, or a consumer that was idle may have committed.
@@ -69,7 +69,7 @@ func (r *run) commit(ctx context.Context, commits map[model.PartitionKey]protect
 	for key, commit := range commits {
 		offset, err := r.offsets[key], errs[key]
 		if offset.From.Or(commit.Offset) < commit.Offset {
-			offset.Reason = verdict.BelowLogStart
+			offset.Reason = plan.BelowLogStart
 		}
 		offset.To, r.written[key] = model.Known(commit.Offset), commit
 		switch {
@@ -133,8 +133,8 @@ func (r *run) showsWritten(g groupReading, key model.PartitionKey) bool {
 
 // planShowsWritten reports whether the plan knows of no other offset than the new one, on any partition.
 func (r *run) planShowsWritten() bool {
-	plan := r.plan()
-	return plan.HasMembers || !slices.ContainsFunc(slices.Concat(plan.Offsets, plan.OtherOffsets), func(o verdict.PlannedOffset) bool {
+	p := r.plan()
+	return p.HasMembers || !slices.ContainsFunc(slices.Concat(p.Offsets, p.OtherOffsets), func(o plan.PlannedOffset) bool {
 		return r.hasCommitted(o.PartitionKey) && o.Committed != r.offsets[o.PartitionKey].To
 	})
 }
@@ -154,8 +154,8 @@ func (r *run) failOffset(offset *Offset, err error) {
 
 // renewalNotes says so if the exporter's last plan does not show that the run has postponed an expiry.
 func (r *run) renewalNotes() []string {
-	isUnseen := func(o verdict.PlannedOffset) bool {
-		return o.Reason == verdict.DueToExpire && r.hasCommitted(o.PartitionKey)
+	isUnseen := func(o plan.PlannedOffset) bool {
+		return o.Reason == plan.DueToExpire && r.hasCommitted(o.PartitionKey)
 	}
 	if !slices.ContainsFunc(r.plan().Offsets, isUnseen) {
 		return nil

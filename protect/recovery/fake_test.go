@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -95,32 +96,32 @@ func (w *world) exporterTime() model.Instant { return w.now.Add(-exporterSkew) }
 // poll makes a plan by the rules of the real one: it raises what is too short, and lists all offsets if one must move.
 func (w *world) poll() {
 	at := w.exporterTime()
-	plan := verdict.GroupPlan{Group: "billing", At: at, HasMembers: w.hasMembers, Expiry: model.Known(model.Forever)}
+	groupPlan := verdict.GroupPlan{Group: "billing", At: at, HasMembers: w.hasMembers, Expiry: model.Known(model.Forever)}
 	for _, topic := range slices.Sorted(maps.Keys(w.limits)) {
 		if present := w.limits[topic]; topicconfig.RetentionMs.KeepsLess(int64(present.Age), int64(neededAge)) {
-			plan.Raises = append(plan.Raises, plannedRaise(topic, present, topicconfig.Limits{Age: neededAge}))
+			groupPlan.Raises = append(groupPlan.Raises, plannedRaise(topic, present, topicconfig.Limits{Age: neededAge}))
 		}
-		plan.Topics = append(plan.Topics, verdict.PlannedTopic{
+		groupPlan.Topics = append(groupPlan.Topics, plan.PlannedTopic{
 			Topic: topic, Partitions: w.partitionsOf(topic), Limits: w.limits[topic],
 			ResumeBy: model.Known(at.Add(w.limits[topic].Age)), ResumeByIfRaised: model.Known(at.Add(neededAge)),
 		})
 	}
 	for _, key := range []model.PartitionKey{clicks0, orders0, orders1} {
 		commit, hasCommit := w.commits[key]
-		offset := verdict.PlannedOffset{
-			PartitionKey: key, Reason: verdict.OffsetKept, Committed: model.MaybeOf(commit.Offset, hasCommit),
+		offset := plan.PlannedOffset{
+			PartitionKey: key, Reason: plan.OffsetKept, Committed: model.MaybeOf(commit.Offset, hasCommit),
 			LogStart: w.logStarts[key], LogEnd: w.logEnd, Target: max(commit.Offset, w.logStarts[key]),
 		}
 		if !hasCommit {
-			offset.Reason, offset.Target = verdict.OffsetExpired, 300
+			offset.Reason, offset.Target = plan.OffsetExpired, 300
 		} else if commit.Offset < offset.LogStart {
-			offset.Reason = verdict.BelowLogStart
+			offset.Reason = plan.BelowLogStart
 		}
-		plan.Offsets = append(plan.Offsets, offset)
+		groupPlan.Offsets = append(groupPlan.Offsets, offset)
 	}
-	w.answer = Answer{Plan: plan, ClusterID: "c-1", PollStarted: at, Interval: pollInterval}
+	w.answer = Answer{Plan: groupPlan, ClusterID: "c-1", PollStarted: at, Interval: pollInterval}
 	w.edit(&w.answer)
-	isDue := func(o verdict.PlannedOffset) bool { return o.Reason != verdict.OffsetKept }
+	isDue := func(o plan.PlannedOffset) bool { return o.Reason != plan.OffsetKept }
 	if !slices.ContainsFunc(w.answer.Plan.Offsets, isDue) {
 		w.answer.Plan.Offsets, w.answer.Plan.OtherOffsets = nil, slices.Concat(w.answer.Plan.Offsets, w.answer.Plan.OtherOffsets)
 	}
@@ -136,15 +137,15 @@ func (w *world) partitionsOf(topic string) (n int32) {
 	return n
 }
 
-func plannedRaise(topic string, from, to topicconfig.Limits) verdict.PlannedRaise {
-	raise := verdict.NewRaise(topic, from, to, false)
+func plannedRaise(topic string, from, to topicconfig.Limits) plan.PlannedRaise {
+	raise := plan.NewRaise(topic, from, to, false)
 	raise.DiskKnown = true
-	return verdict.PlannedRaise{Raise: raise}
+	return plan.PlannedRaise{Raise: raise}
 }
 
 // offsetIn returns the plan's entry for a partition, during edit.
-func offsetIn(a *Answer, key model.PartitionKey) *verdict.PlannedOffset {
-	return &a.Plan.Offsets[slices.IndexFunc(a.Plan.Offsets, func(o verdict.PlannedOffset) bool { return o.PartitionKey == key })]
+func offsetIn(a *Answer, key model.PartitionKey) *plan.PlannedOffset {
+	return &a.Plan.Offsets[slices.IndexFunc(a.Plan.Offsets, func(o plan.PlannedOffset) bool { return o.PartitionKey == key })]
 }
 
 func (w *world) isKilled() bool { return w.killAt > 0 && len(w.calls) >= w.killAt }
@@ -277,7 +278,7 @@ func (w *world) wantOffsets(t *testing.T, want ...model.Offset) {
 }
 
 // wantOutcome checks the exit code, the advice about the start, and that the steps or errors contain text.
-func wantOutcome(t *testing.T, r Result, exit int, answer verdict.StartAnswer, text string) {
+func wantOutcome(t *testing.T, r Result, exit int, answer plan.StartAnswer, text string) {
 	t.Helper()
 	all := slices.Clone(r.Notes)
 	for _, step := range r.Remaining {

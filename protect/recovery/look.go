@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -41,7 +42,7 @@ func (r *run) look(ctx context.Context) look {
 	slices.Sort(topics)
 	topics = slices.Compact(topics)
 
-	var offsets []verdict.PlannedOffset
+	var offsets []plan.PlannedOffset
 	_ = execute.AwaitKafka(ctx, r.Clock, func() bool { // After an interruption, the readings have failed.
 		l.limits = r.Kafka.Limits(ctx, topics)
 		if hasCommits {
@@ -61,18 +62,18 @@ func (r *run) look(ctx context.Context) look {
 }
 
 // expectedOffsets returns the plan's offsets, and one for each partition that was added since the poll.
-func (l *look) expectedOffsets() []verdict.PlannedOffset {
+func (l *look) expectedOffsets() []plan.PlannedOffset {
 	offsets := slices.Concat(l.plan.Offsets, l.plan.OtherOffsets)
 	for _, t := range l.plan.Topics {
 		for n := t.Partitions; n < l.limits[t.Topic].Partitions; n++ {
-			offsets = append(offsets, verdict.PlannedOffset{Topic: t.Topic, Partition: n, Reason: verdict.NothingUnread})
+			offsets = append(offsets, plan.PlannedOffset{Topic: t.Topic, Partition: n, Reason: plan.NothingUnread})
 		}
 	}
 	return offsets
 }
 
 // partitionsOf returns the partitions of some offsets, and those of all commits on topics that the group has not left.
-func (l *look) partitionsOf(offsets []verdict.PlannedOffset) []model.PartitionKey {
+func (l *look) partitionsOf(offsets []plan.PlannedOffset) []model.PartitionKey {
 	keys := map[model.PartitionKey]bool{}
 	for _, o := range offsets {
 		keys[o.PartitionKey] = true
@@ -94,7 +95,7 @@ func (r *run) seeLimits(l *look) {
 	}
 	isRewound := map[string]bool{}
 	for key, o := range r.offsets {
-		isRewound[key.Topic] = isRewound[key.Topic] || o.Reason == verdict.OffsetSkipped
+		isRewound[key.Topic] = isRewound[key.Topic] || o.Reason == plan.OffsetSkipped
 	}
 	var unreadable execute.Failures
 	l.plan.Topics = slices.Clone(l.plan.Topics)
@@ -102,7 +103,7 @@ func (r *run) seeLimits(l *look) {
 		t, present := &l.plan.Topics[i], l.limits[l.plan.Topics[i].Topic]
 		if err := present.failure(); err != nil {
 			unreadable.Add(t.Topic, err)
-			l.plan.AddGap(verdict.ReadFailed, t.Topic)
+			l.plan.AddGap(plan.ReadFailed, t.Topic)
 			continue
 		}
 		isLowered := present.OnLeaders.KeepsLess(t.Limits)
@@ -115,7 +116,7 @@ func (r *run) seeLimits(l *look) {
 		}
 	}
 	l.errs = unreadable.Errors("cannot read the limits of")
-	l.plan.Raises = slices.DeleteFunc(slices.Concat(l.plan.Raises, r.firstPlan.Raises), func(raise verdict.PlannedRaise) bool {
+	l.plan.Raises = slices.DeleteFunc(slices.Concat(l.plan.Raises, r.firstPlan.Raises), func(raise plan.PlannedRaise) bool {
 		inForce := l.limits[raise.Topic()].OnLeaders
 		return !inForce.KeepsLess(inForce.After(raise.Limits))
 	})
@@ -141,10 +142,10 @@ func deadlinesOf(plan *verdict.GroupPlan) (all []deadline) {
 }
 
 // seeOffsets replaces the plan's offsets by those in Kafka. expected are the partitions that the group must read.
-func (r *run) seeOffsets(l *look, expected []verdict.PlannedOffset) {
+func (r *run) seeOffsets(l *look, expected []plan.PlannedOffset) {
 	if l.err != nil {
 		l.errs = append(l.errs, fmt.Errorf("cannot read the group: %w", l.err))
-		l.plan.AddGap(verdict.ReadFailed)
+		l.plan.AddGap(plan.ReadFailed)
 	} else {
 		l.plan.HasMembers = l.members.Exist
 	}
@@ -152,7 +153,7 @@ func (r *run) seeOffsets(l *look, expected []verdict.PlannedOffset) {
 	for _, key := range slices.SortedFunc(maps.Keys(l.logs), model.PartitionKey.Compare) {
 		if err := l.logs[key].Err; err != nil {
 			unreadable.Add(key.Name(), err)
-			l.plan.AddGap(verdict.ReadFailed, key.Topic)
+			l.plan.AddGap(plan.ReadFailed, key.Topic)
 		}
 	}
 	l.errs = append(l.errs, unreadable.Errors("cannot read the log of")...)
@@ -178,21 +179,21 @@ func (r *run) seeOffsets(l *look, expected []verdict.PlannedOffset) {
 }
 
 // seeOwnWork changes an offset of the plan by what the run has done on its partition.
-func (r *run) seeOwnWork(l *look, o *verdict.PlannedOffset) {
+func (r *run) seeOwnWork(l *look, o *plan.PlannedOffset) {
 	own := r.offsets[o.PartitionKey]
-	if r.hasCommitted(o.PartitionKey) && (o.Committed != own.To || o.Reason == verdict.DueToExpire) { // The poll has not seen that.
-		*o = verdict.PlannedOffset{PartitionKey: o.PartitionKey, Reason: verdict.OffsetKept, Committed: own.To, Target: own.To.Or(0)}
+	if r.hasCommitted(o.PartitionKey) && (o.Committed != own.To || o.Reason == plan.DueToExpire) { // The poll has not seen that.
+		*o = plan.PlannedOffset{PartitionKey: o.PartitionKey, Reason: plan.OffsetKept, Committed: own.To, Target: own.To.Or(0)}
 	}
 	if mayBeSet := own != nil && own.Status == execute.Unclear && l.err != nil; mayBeSet && o.Reason.Moves() {
-		o.Reason = verdict.OffsetKept // Nothing shows that it must still move, and the failed read makes the answer unknown.
+		o.Reason = plan.OffsetKept // Nothing shows that it must still move, and the failed read makes the answer unknown.
 	}
-	if o.Reason == verdict.NothingUnread && own != nil && own.Err != nil {
-		l.plan.AddGap(verdict.CommitFailed, o.Topic)
+	if o.Reason == plan.NothingUnread && own != nil && own.Err != nil {
+		l.plan.AddGap(plan.CommitFailed, o.Topic)
 	}
 }
 
 // seeOffset changes an offset of the plan by its commit and its log in Kafka.
-func (l *look) seeOffset(o *verdict.PlannedOffset, log execute.Log) {
+func (l *look) seeOffset(o *plan.PlannedOffset, log execute.Log) {
 	commit, hasCommit := l.commits[o.PartitionKey]
 	polled := *o
 	o.Committed, o.LogStart, o.LogEnd = model.MaybeOf(commit.Offset, hasCommit), log.Start, log.End
@@ -200,18 +201,18 @@ func (l *look) seeOffset(o *verdict.PlannedOffset, log execute.Log) {
 	isHarmless := o.Committed == polled.Committed && log.Start == polled.LogStart && log.End == log.Start
 	switch {
 	case !hasCommit && polled.Committed.IsKnown():
-		o.Reason = verdict.OffsetExpired
-	case !hasCommit && polled.Reason == verdict.NothingUnread && log.End > polled.LogEnd:
-		o.Reason = verdict.NoCommitYet
+		o.Reason = plan.OffsetExpired
+	case !hasCommit && polled.Reason == plan.NothingUnread && log.End > polled.LogEnd:
+		o.Reason = plan.NoCommitYet
 	case !hasCommit:
-	case polled.Reason == verdict.OffsetOvershot && o.Committed == polled.Committed: // It has yet to be moved back.
+	case polled.Reason == plan.OffsetOvershot && o.Committed == polled.Committed: // It has yet to be moved back.
 	case commit.Offset > log.End:
-		o.Reason = verdict.BeyondEnd
-		l.plan.AddGap(verdict.BeyondLogEnd, o.Topic)
+		o.Reason = plan.BeyondEnd
+		l.plan.AddGap(plan.BeyondLogEnd, o.Topic)
 	case commit.Offset < log.Start && !isHarmless:
-		o.Reason = verdict.BelowLogStart
+		o.Reason = plan.BelowLogStart
 	case commit.Offset >= log.Start && o.Committed != polled.Committed:
-		o.Reason, o.DependsOnReset = verdict.OffsetKept, false
+		o.Reason, o.DependsOnReset = plan.OffsetKept, false
 	}
 	mustNowMove := o.Reason.Moves() && !polled.Reason.Moves()
 	// The plan's deadline is not for an offset that someone else has set or moved back.
@@ -224,10 +225,10 @@ func (l *look) seeOffset(o *verdict.PlannedOffset, log execute.Log) {
 
 // seeUnwatched checks the commits that the plan lacks, as on topics that a filter or an ACL hides from the exporter.
 func (l *look) seeUnwatched(isPlanned map[model.PartitionKey]bool) {
-	if l.plan.HasGap(verdict.OtherSidecars) {
+	if l.plan.HasGap(plan.OtherSidecars) {
 		return
 	}
-	l.plan.Gaps = slices.DeleteFunc(l.plan.Gaps, func(g verdict.Gap) bool { return g.Reason == verdict.TopicsExcluded })
+	l.plan.Gaps = slices.DeleteFunc(l.plan.Gaps, func(g plan.Gap) bool { return g.Reason == plan.TopicsExcluded })
 	for key, log := range l.logs {
 		commit, hasCommit := l.commits[key]
 		if !hasCommit || isPlanned[key] || log.Err != nil {
@@ -235,7 +236,7 @@ func (l *look) seeUnwatched(isPlanned map[model.PartitionKey]bool) {
 		}
 		l.plan.Unwatched = append(l.plan.Unwatched, key.Topic)
 		if commit.Offset < log.Start || commit.Offset > log.End {
-			l.plan.AddGap(verdict.UnwatchedOffset, key.Topic)
+			l.plan.AddGap(plan.UnwatchedOffset, key.Topic)
 		}
 	}
 	slices.Sort(l.plan.Unwatched)

@@ -8,7 +8,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/execute"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -42,18 +42,18 @@ func TestRunWithoutAStepStillReadsKafka(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := calmWorld()
 			c.change(w)
-			wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+			wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 			w.wantOffsets(t, c.want, 150, 200)
 		})
 	}
 }
 
 func TestOffsetThatThePlanKeepsBelowTheLogStartIsSafeOnlyBeforeAnEmptyLog(t *testing.T) {
-	for end, want := range map[model.Offset]verdict.StartAnswer{111: verdict.StartSafe, 170: verdict.StartWait} {
+	for end, want := range map[model.Offset]plan.StartAnswer{111: plan.StartSafe, 170: plan.StartWait} {
 		w := calmWorld()
 		w.logStarts[orders0], w.logEnd = 111, end
 		w.commits[orders1], w.commits[clicks0] = protect.Commit{Offset: 100}, protect.Commit{Offset: 100}
-		w.edit = func(a *Answer) { offsetIn(a, orders0).Reason = verdict.OffsetKept }
+		w.edit = func(a *Answer) { offsetIn(a, orders0).Reason = plan.OffsetKept }
 		w.poll()
 		if r := w.run(billing); r.Start.Answer != want {
 			t.Errorf("with the log end %d: %+v", end, r.Start)
@@ -67,7 +67,7 @@ func TestRunGivesUpOnAnExporterThatKeepsLackingTheStep(t *testing.T) {
 	polls := 0
 	w.edit = func(a *Answer) { a.Plan, polls = old, polls+1 }
 	w.logStarts[orders0] = 140
-	wantOutcome(t, w.run(billing), execute.ExitUnsure, verdict.StartWait, "still differ")
+	wantOutcome(t, w.run(billing), execute.ExitUnsure, plan.StartWait, "still differ")
 	if polls != maxFurtherRounds || w.writes > 0 {
 		t.Errorf("%d polls and %d writes", polls, w.writes)
 	}
@@ -82,7 +82,7 @@ func TestFailedReadingMakesTheStartUnknown(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := calmWorld()
 			fault(w)
-			wantOutcome(t, w.run(billing), execute.ExitUnsure, verdict.StartUnknown, errTimeout.Error())
+			wantOutcome(t, w.run(billing), execute.ExitUnsure, plan.StartUnknown, errTimeout.Error())
 		})
 	}
 }
@@ -98,7 +98,7 @@ func TestUndoneRaiseIsReportedWithTheOldDeadline(t *testing.T) {
 				}
 			}
 			r := w.run(billing)
-			wantOutcome(t, r, execute.ExitUnsure, verdict.StartSafe, "orders: the raise was undone")
+			wantOutcome(t, r, execute.ExitUnsure, plan.StartSafe, "orders: the raise was undone")
 			wantStartText(t, r, "Raise the retention first, or start the consumers before")
 			if until := r.Start.Until.Or(0); until < began.Add(hour) || until > w.exporterTime().Add(hour) || w.count("Alter") != 1 {
 				t.Errorf("%+v after %v", r.Start, w.calls)
@@ -113,7 +113,7 @@ func TestLimitThatTheExporterHasYetToReadLeavesNoDeadline(t *testing.T) {
 	w.edit = func(a *Answer) { a.Plan = old }
 	w.limits["orders"] = topicconfig.Limits{Age: neededAge, Size: 1000}
 	r := w.run(billing)
-	wantOutcome(t, r, execute.ExitUnsure, verdict.StartSafe, "still differ")
+	wantOutcome(t, r, execute.ExitUnsure, plan.StartSafe, "still differ")
 	wantStartText(t, r, "at once")
 }
 
@@ -121,19 +121,19 @@ func TestTopicThatTheExporterDoesNotWatch(t *testing.T) {
 	hidden := model.PartitionKey{Topic: "hidden"}
 	for offset, want := range map[model.Offset]struct {
 		exit   int
-		answer verdict.StartAnswer
+		answer plan.StartAnswer
 		words  string
 	}{
-		30: {execute.ExitUnsure, verdict.StartUnknown, "does not watch hidden, where an offset of the group is outside the log. Run recover without --from"},
-		70: {execute.ExitDone, verdict.StartSafe, "The deadline leaves out hidden"},
+		30: {execute.ExitUnsure, plan.StartUnknown, "does not watch hidden, where an offset of the group is outside the log. Run recover without --from"},
+		70: {execute.ExitDone, plan.StartSafe, "The deadline leaves out hidden"},
 	} {
 		w := newWorld()
-		w.edit = func(a *Answer) { a.Plan.AddGap(verdict.TopicsExcluded) }
+		w.edit = func(a *Answer) { a.Plan.AddGap(plan.TopicsExcluded) }
 		w.commits[hidden], w.logStarts[hidden] = protect.Commit{Offset: offset}, 60
 		r := w.run(billing)
 		wantOutcome(t, r, want.exit, want.answer, "")
 		wantStartText(t, r, want.words)
-		if preview := Preview(t.Context(), w, billing); w.commits[hidden].Offset != offset || preview.Start.Answer != verdict.StartUnknown {
+		if preview := Preview(t.Context(), w, billing); w.commits[hidden].Offset != offset || preview.Start.Answer != plan.StartUnknown {
 			t.Errorf("the commits are %v, and a dry run answers %s", w.commits, preview.Start.Answer)
 		}
 	}
@@ -142,13 +142,13 @@ func TestTopicThatTheExporterDoesNotWatch(t *testing.T) {
 func TestPartitionThatWasAddedSinceThePollIsNotCalledSafe(t *testing.T) {
 	w := calmWorld()
 	w.reportLimits = func(_ string, l *TopicLimits) { l.Partitions++ }
-	wantOutcome(t, w.run(billing), execute.ExitUnsure, verdict.StartWait, "still differ")
+	wantOutcome(t, w.run(billing), execute.ExitUnsure, plan.StartWait, "still differ")
 }
 
 // nothingUnreadOnOrders1 takes the missing offset of orders1 for one that the group never had.
 func nothingUnreadOnOrders1(a *Answer) {
 	if o := offsetIn(a, orders1); !o.Committed.IsKnown() {
-		o.Reason, o.Target = verdict.NothingUnread, logEnd
+		o.Reason, o.Target = plan.NothingUnread, logEnd
 	}
 }
 
@@ -168,13 +168,13 @@ func TestPartitionWithoutUnreadRecordsGetsThePollsLogEnd(t *testing.T) {
 		}
 	}
 	r := w.run(billing)
-	wantOutcome(t, r, execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, r, execute.ExitDone, plan.StartSafe, "")
 	wantStartText(t, r, "Start the consumers before")
 	w.wantOffsets(t, 110, logEnd, 200)
 
 	w = start()
 	w.commitErr = execute.ErrDenied
-	wantOutcome(t, w.run(billing), execute.ExitUnsure, verdict.StartUnknown, "orders-1")
+	wantOutcome(t, w.run(billing), execute.ExitUnsure, plan.StartUnknown, "orders-1")
 }
 
 func TestOffsetsThatStayAreCommittedOnlyToPostponeTheirExpiry(t *testing.T) {
@@ -183,7 +183,7 @@ func TestOffsetsThatStayAreCommittedOnlyToPostponeTheirExpiry(t *testing.T) {
 		w.edit = func(a *Answer) { a.Plan.ExpireOneByOne = oneByOne }
 		w.logStarts[orders0] = 140
 		w.poll()
-		wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+		wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 		if w.writes != wantWrites || w.count("Pending") != 1 {
 			t.Errorf("%d writes in %v, want %d", w.writes, w.calls, wantWrites)
 		}
@@ -196,7 +196,7 @@ func TestOffsetsThatStayAreCommittedOnlyToPostponeTheirExpiry(t *testing.T) {
 func TestOffsetThatATransactionHoldsIsNotWritten(t *testing.T) {
 	w := newWorld()
 	w.pending = []model.PartitionKey{orders0}
-	wantOutcome(t, w.run(billing), execute.ExitRemaining, verdict.StartWait, "orders-0. Wait for its transaction.timeout.ms, or find and abort it with kafka-transactions.sh")
+	wantOutcome(t, w.run(billing), execute.ExitRemaining, plan.StartWait, "orders-0. Wait for its transaction.timeout.ms, or find and abort it with kafka-transactions.sh")
 	w.wantOffsets(t, 40, 150, 200)
 
 	w.eachSecond = func() {
@@ -204,7 +204,7 @@ func TestOffsetThatATransactionHoldsIsNotWritten(t *testing.T) {
 			w.pending = nil
 		}
 	}
-	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 }
 
 func TestLeaderThatPausesStillGetsItsRaise(t *testing.T) {
@@ -217,7 +217,7 @@ func TestLeaderThatPausesStillGetsItsRaise(t *testing.T) {
 			l.Err = errTimeout
 		}
 	}
-	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 	if w.limits["orders"].Age != neededAge {
 		t.Errorf("%v after %v", w.limits, w.calls)
 	}
@@ -227,7 +227,7 @@ func TestCommitThatTimesOutIsReadBack(t *testing.T) {
 	w := newWorld()
 	w.commitErr = errTimeout
 	r := w.run(billing)
-	wantOutcome(t, r, execute.ExitUnsure, verdict.StartWait, "orders-0: no response in time, and it is unclear whether")
+	wantOutcome(t, r, execute.ExitUnsure, plan.StartWait, "orders-0: no response in time, and it is unclear whether")
 	if r.Offsets[1].Status != execute.Unclear {
 		t.Errorf("%+v", r.Offsets[1])
 	}
@@ -237,7 +237,7 @@ func TestCommitThatTimesOutIsReadBack(t *testing.T) {
 			w.commits[orders0] = protect.Commit{Offset: 100}
 		}
 	}
-	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 }
 
 func TestCoordinatorThatMovesAfterTheCommitIsNoFailure(t *testing.T) {
@@ -251,7 +251,7 @@ func TestCoordinatorThatMovesAfterTheCommitIsNoFailure(t *testing.T) {
 			w.groupErr = errTimeout
 		}
 	}
-	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 }
 
 func TestRewindWithoutItsRaiseLeavesOutWhatIsAboutToBeDeleted(t *testing.T) {
@@ -275,7 +275,7 @@ func TestRewindWithoutItsRaiseLeavesOutWhatIsAboutToBeDeleted(t *testing.T) {
 				}
 			}
 			exit := map[error]int{nil: execute.ExitDone, execute.ErrDenied: execute.ExitUnsure}[c.raiseErr]
-			wantOutcome(t, w.run(Options{Group: "billing", Rewind: true}), exit, verdict.StartSafe, c.words)
+			wantOutcome(t, w.run(Options{Group: "billing", Rewind: true}), exit, plan.StartSafe, c.words)
 			w.wantOffsets(t, 100, 150, c.want)
 		})
 	}
@@ -285,12 +285,12 @@ func TestDeadlineCountsARenewalOnlyOnceItIsMade(t *testing.T) {
 	w := calmWorld()
 	expiry := model.Known(w.exporterTime().Add(hour))
 	w.edit = func(a *Answer) { // No poll can see the renewal.
-		offsetIn(a, orders0).Reason = verdict.DueToExpire
+		offsetIn(a, orders0).Reason = plan.DueToExpire
 		a.Plan.Expiry, a.Plan.ExpireOneByOne, a.Plan.ExpiryIfRenewed = expiry, true, model.Known(a.Plan.At.Add(5*hour))
 	}
 	w.poll()
 	preview := Preview(t.Context(), w, billing)
-	wantOutcome(t, preview, execute.ExitRemaining, verdict.StartSafe, "")
+	wantOutcome(t, preview, execute.ExitRemaining, plan.StartSafe, "")
 	wantStartText(t, preview, "Commit the offsets again first, or start the consumers before")
 	var committedAt model.Instant
 	w.before = func(call string) {
@@ -299,7 +299,7 @@ func TestDeadlineCountsARenewalOnlyOnceItIsMade(t *testing.T) {
 		}
 	}
 	r := w.run(billing)
-	wantOutcome(t, r, execute.ExitDone, verdict.StartSafe, "its alert about the expiry stays until the consumers start")
+	wantOutcome(t, r, execute.ExitDone, plan.StartSafe, "its alert about the expiry stays until the consumers start")
 	if preview.Start.Until != expiry || r.Start.Until != model.Known(committedAt.Add(5*hour)) || w.count("Commit") != 1 {
 		t.Errorf("the deadlines are %v and %v, after %v", preview.Start.Until, r.Start.Until, w.calls)
 	}
@@ -308,6 +308,6 @@ func TestDeadlineCountsARenewalOnlyOnceItIsMade(t *testing.T) {
 func TestMembersAreNamed(t *testing.T) {
 	w := newWorld()
 	w.hasMembers, w.members = true, Members{Names: []string{"a at h1", "b at h2", "c at h3", "d at h4"}, SomeAreStatic: true}
-	wantOutcome(t, w.run(billing), execute.ExitRemaining, verdict.StartWait,
+	wantOutcome(t, w.run(billing), execute.ExitRemaining, plan.StartWait,
 		"The group has members: a at h1, b at h2, c at h3 and 1 more. A static member stays after its stop, until its session times out. Stop its consumers")
 }

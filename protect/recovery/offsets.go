@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 const rewindLeavesOut = "The rewind leaves out the offsets %s, because retention may delete them within %s, and a start would then " +
@@ -24,21 +25,21 @@ var errBeyondEnd = errors.New("the planned offset is beyond the end of the log")
 
 // newOffset returns a planned offset for a log that starts at logStart. Whatever the plan says, an offset that exists moves only
 // up to the log start, or else back in a rewind or from beyond the log end.
-func newOffset(c verdict.Commit, logStart model.Offset, o Options) Offset {
+func newOffset(c plan.Commit, logStart model.Offset, o Options) Offset {
 	to := max(c.Committed.Or(c.To), logStart)
 	isRewind := o.Rewind && c.Rewind.IsKnown() && c.To < c.Committed.Or(c.Target)
-	if isRewind || c.Reason == verdict.OffsetOvershot {
+	if isRewind || c.Reason == plan.OffsetOvershot {
 		to = max(c.To, logStart)
 	}
 	offset := Offset{Status: execute.Planned, PartitionKey: c.PartitionKey, From: c.Committed, To: model.Known(to), Reason: c.Reason}
 	switch from, hasCommit := c.Committed.Get(); {
-	case hasCommit && to < from && to >= c.Target && c.Reason == verdict.OffsetOvershot: // The reason stays, because this is no rewind.
+	case hasCommit && to < from && to >= c.Target && c.Reason == plan.OffsetOvershot: // The reason stays, because this is no rewind.
 	case hasCommit && to < from:
-		offset.Reason, offset.Rereads = verdict.OffsetSkipped, c.Rereads
+		offset.Reason, offset.Rereads = plan.OffsetSkipped, c.Rereads
 	case hasCommit && to > from:
-		offset.Reason = verdict.BelowLogStart
-	case c.Reason == verdict.OffsetSkipped && hasCommit:
-		offset.Reason = verdict.OffsetKept
+		offset.Reason = plan.BelowLogStart
+	case c.Reason == plan.OffsetSkipped && hasCommit:
+		offset.Reason = plan.OffsetKept
 	}
 	return offset
 }
@@ -47,11 +48,11 @@ func compareOffsets(a, b Offset) int { return a.Compare(b.PartitionKey) }
 
 // leaveOutStaying takes the offsets that keep their value out of the commit, unless that postpones their expiry. A needless
 // commit would erase the leader epoch, and override an offset that a transaction holds.
-func leaveOutStaying(offsets []Offset, plan *verdict.GroupPlan) {
+func leaveOutStaying(offsets []Offset, p *verdict.GroupPlan) {
 	needsCommit := func(o Offset) bool {
-		return o.Status == execute.Planned && (!o.Stays() || o.Reason == verdict.DueToExpire)
+		return o.Status == execute.Planned && (!o.Stays() || o.Reason == plan.DueToExpire)
 	}
-	if plan.ExpireOneByOne && slices.ContainsFunc(offsets, needsCommit) {
+	if p.ExpireOneByOne && slices.ContainsFunc(offsets, needsCommit) {
 		return
 	}
 	for i, o := range offsets {
@@ -94,12 +95,12 @@ func (r *run) moveOffsets(ctx context.Context) error {
 
 // isSettled reports whether an earlier round has ended the work on an offset. It has if it failed there, or if the offset stays
 // and was committed again then.
-func (r *run) isSettled(c verdict.Commit) bool {
+func (r *run) isSettled(c plan.Commit) bool {
 	earlier := r.offsets[c.PartitionKey]
 	if earlier == nil {
 		return false
 	}
-	isRenewed := earlier.Status == execute.Done && c.Reason == verdict.DueToExpire
+	isRenewed := earlier.Status == execute.Done && c.Reason == plan.DueToExpire
 	return earlier.Err != nil || earlier.Obstacle == heldByTransaction || isRenewed
 }
 
@@ -126,7 +127,7 @@ func (r *run) withLastingRewinds() (plan verdict.GroupPlan, leftOut []string) {
 }
 
 // checkLogs compares planned commits with their logs in Kafka, and returns an offset for each.
-func (r *run) checkLogs(ctx context.Context, planned []verdict.Commit) ([]Offset, error) {
+func (r *run) checkLogs(ctx context.Context, planned []plan.Commit) ([]Offset, error) {
 	keys := make([]model.PartitionKey, len(planned))
 	for i, c := range planned {
 		keys[i] = c.PartitionKey

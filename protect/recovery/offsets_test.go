@@ -8,14 +8,14 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/execute"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // skippedOnClicks says that the group has skipped from offset 120 on clicks0, until it is back there.
 func skippedOnClicks(a *Answer) {
 	if o := offsetIn(a, clicks0); o.Target > 120 {
-		o.Reason, o.Rewind, o.Rereads = verdict.OffsetSkipped, model.Known[model.Offset](120), 30
+		o.Reason, o.Rewind, o.Rereads = plan.OffsetSkipped, model.Known[model.Offset](120), 30
 		o.LastingRewind = o.Rewind
 	}
 }
@@ -24,7 +24,7 @@ func TestGroupWithMembersGetsOnlyItsRaises(t *testing.T) {
 	w := newWorld()
 	w.hasMembers = true
 	r := w.run(billing)
-	wantOutcome(t, r, execute.ExitRemaining, verdict.StartWait, "has members. Stop its consumers, and run this command again.")
+	wantOutcome(t, r, execute.ExitRemaining, plan.StartWait, "has members. Stop its consumers, and run this command again.")
 	if w.count("Commit") > 0 || w.limits["orders"].Age != neededAge || !r.Needs(NeedsStop) {
 		t.Errorf("%+v after %v", r, w.calls)
 	}
@@ -40,7 +40,7 @@ func TestConsumerWithoutMembershipIsNoticedByItsCommits(t *testing.T) {
 			w.commits[clicks0] = protect.Commit{Offset: 210}
 		}
 	}
-	wantOutcome(t, w.run(billing), execute.ExitRemaining, verdict.StartWait, "commits still change. Stop its consumers")
+	wantOutcome(t, w.run(billing), execute.ExitRemaining, plan.StartWait, "commits still change. Stop its consumers")
 	w.wantOffsets(t, 40, 150, 210)
 }
 
@@ -49,7 +49,7 @@ func TestConsumerThatHasJustStoppedIsNoObstacle(t *testing.T) {
 	w.hasMembers = true
 	w.poll()
 	w.hasMembers, w.commits[clicks0] = false, protect.Commit{Offset: 210}
-	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 	w.wantOffsets(t, 100, 150, 210)
 }
 
@@ -63,10 +63,10 @@ func TestGroupThatVanishesWithItsMembersIsRestored(t *testing.T) {
 	w.edit = func(a *Answer) {
 		if polls++; polls == 1 { // The exporter does not yet believe that the group is gone.
 			a.Plan.HasMembers, a.Plan.Offsets = true, last.Offsets
-			a.Plan.AddGap(verdict.ReadFailed)
+			a.Plan.AddGap(plan.ReadFailed)
 		}
 	}
-	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 	w.wantOffsets(t, 300, 300, 300)
 }
 
@@ -76,12 +76,12 @@ func TestOffsetsThatAreDueToExpireAreCommittedAgain(t *testing.T) {
 	w.limits, w.commits[orders0], w.hasMembers = map[string]topicconfig.Limits{}, protect.Commit{Offset: 110, Metadata: "a"}, true
 	w.edit = func(a *Answer) {
 		if !a.Plan.HasMembers {
-			offsetIn(a, orders0).Reason, a.Plan.ExpireOneByOne = verdict.DueToExpire, true
+			offsetIn(a, orders0).Reason, a.Plan.ExpireOneByOne = plan.DueToExpire, true
 		}
 	}
 	w.poll()
 	w.hasMembers = false
-	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 	if w.writes != 3 || w.commits[orders0] != (protect.Commit{Offset: 110, Metadata: "a"}) {
 		t.Errorf("%v after %d writes", w.commits, w.writes)
 	}
@@ -91,7 +91,7 @@ func TestMembersThatStartMeanwhileAreReported(t *testing.T) {
 	w := newWorld()
 	w.before = func(call string) { w.hasMembers = w.hasMembers || call == "Commit" }
 	r := w.run(billing)
-	wantOutcome(t, r, execute.ExitUnsure, verdict.StartWait, "has members now")
+	wantOutcome(t, r, execute.ExitUnsure, plan.StartWait, "has members now")
 	w.wantOffsets(t, 40, 150, 200)
 	if !r.Needs(NeedsStop) || r.Offsets[1].Status != execute.Failed {
 		t.Errorf("%+v", r)
@@ -105,7 +105,7 @@ func TestCommitThatChangedSinceThePollIsTakenFromANewerOne(t *testing.T) {
 			delete(w.commits, orders1)
 		}
 	}
-	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 	w.wantOffsets(t, 100, 300, 200)
 }
 
@@ -119,7 +119,7 @@ func TestOffsetThatExpiresWhileTheCommitsAreWatchedIsRestored(t *testing.T) {
 		}
 		w.poll()
 	}
-	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 	w.wantOffsets(t, 100, 300, 200)
 }
 
@@ -127,7 +127,7 @@ func TestOverwrittenCommitIsReported(t *testing.T) {
 	w := newWorld()
 	w.eachSecond = func() { w.commits[orders0] = protect.Commit{Offset: 40, Metadata: "a"} }
 	r := w.run(billing)
-	wantOutcome(t, r, execute.ExitUnsure, verdict.StartWait, "orders-0: another client has replaced the new offset")
+	wantOutcome(t, r, execute.ExitUnsure, plan.StartWait, "orders-0: another client has replaced the new offset")
 	if !r.Needs(NeedsStop) || w.count("Commit") != 1 {
 		t.Errorf("%+v after %v", r.Remaining, w.calls)
 	}
@@ -140,7 +140,7 @@ func TestMembersThatResumeDuringTheLastWaitAreNoFault(t *testing.T) {
 			w.hasMembers, w.commits[orders0] = true, protect.Commit{Offset: 130}
 		}
 	}
-	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 }
 
 func TestOffsetFollowsALogStartThatMoves(t *testing.T) {
@@ -159,7 +159,7 @@ func TestOffsetFollowsALogStartThatMoves(t *testing.T) {
 				w.logStarts[orders1] = 160
 			}
 		}
-		wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+		wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 		if w.commits[orders1] != (protect.Commit{Offset: 160}) || w.count("Commit") != 1 {
 			t.Errorf("%v after %v", w.commits, w.calls)
 		}
@@ -167,13 +167,13 @@ func TestOffsetFollowsALogStartThatMoves(t *testing.T) {
 	t.Run("during two commits", func(t *testing.T) {
 		w := newWorld()
 		moveOnCommits(w, 2)
-		wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+		wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 		w.wantOffsets(t, 120, 160, 200)
 	})
 	t.Run("during every commit", func(t *testing.T) {
 		w := newWorld()
 		moveOnCommits(w, 100)
-		wantOutcome(t, w.run(billing), execute.ExitUnsure, verdict.StartWait, "keeps moving the log start")
+		wantOutcome(t, w.run(billing), execute.ExitUnsure, plan.StartWait, "keeps moving the log start")
 		if n := w.count("Commit"); n != 1+maxFollowUps {
 			t.Errorf("%d commits", n)
 		}
@@ -181,7 +181,7 @@ func TestOffsetFollowsALogStartThatMoves(t *testing.T) {
 	t.Run("during the last wait", func(t *testing.T) {
 		w := newWorld()
 		w.eachSecond = func() { w.logStarts[orders0]++ }
-		wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+		wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 		w.wantOffsets(t, w.logStarts[orders0], 150, 200)
 	})
 }
@@ -189,31 +189,31 @@ func TestOffsetFollowsALogStartThatMoves(t *testing.T) {
 func TestRewindNeedsItsFlag(t *testing.T) {
 	w := newWorld()
 	w.edit = skippedOnClicks
-	wantOutcome(t, w.run(billing), execute.ExitRemaining, verdict.StartSafe, "read 30 other records twice, run this command again with --rewind")
+	wantOutcome(t, w.run(billing), execute.ExitRemaining, plan.StartSafe, "read 30 other records twice, run this command again with --rewind")
 	w.wantOffsets(t, 100, 150, 200)
 
 	r := w.run(Options{Group: "billing", Rewind: true})
-	wantOutcome(t, r, execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, r, execute.ExitDone, plan.StartSafe, "")
 	if w.commits[clicks0] != (protect.Commit{Offset: 120}) || r.Offsets[0].Rereads != 30 {
 		t.Errorf("%v and %+v", w.commits, r.Offsets[0])
 	}
 }
 
 func TestAutoOffsetResetIsAskedFor(t *testing.T) {
-	for choice, want := range map[string]model.Offset{"": -1, verdict.Earliest: 100, verdict.Latest: 300} {
+	for choice, want := range map[string]model.Offset{"": -1, plan.Earliest: 100, plan.Latest: 300} {
 		w := newWorld()
 		delete(w.commits, orders1)
 		w.edit = func(a *Answer) {
 			if o := offsetIn(a, orders1); !o.Committed.IsKnown() {
-				o.Reason, o.DependsOnReset = verdict.NoCommitYet, true
+				o.Reason, o.DependsOnReset = plan.NoCommitYet, true
 			}
 		}
 		r := w.run(Options{Group: "billing", AutoOffsetReset: choice})
 		w.wantOffsets(t, 100, want, 200)
 		if choice == "" {
-			wantOutcome(t, r, execute.ExitRemaining, verdict.StartWait, "--auto-offset-reset=earliest or --auto-offset-reset=latest")
+			wantOutcome(t, r, execute.ExitRemaining, plan.StartWait, "--auto-offset-reset=earliest or --auto-offset-reset=latest")
 		} else {
-			wantOutcome(t, r, execute.ExitDone, verdict.StartSafe, "")
+			wantOutcome(t, r, execute.ExitDone, plan.StartSafe, "")
 		}
 	}
 }
@@ -233,7 +233,7 @@ func TestTargetBeyondTheLogEndIsRefused(t *testing.T) {
 	w := newWorld()
 	delete(w.commits, orders1)
 	w.edit = func(a *Answer) { offsetIn(a, orders1).Target = logEnd + 1 }
-	wantOutcome(t, w.run(billing), execute.ExitUnsure, verdict.StartWait, "orders-1: the planned offset is beyond the end")
+	wantOutcome(t, w.run(billing), execute.ExitUnsure, plan.StartWait, "orders-1: the planned offset is beyond the end")
 	w.wantOffsets(t, 100, -1, 200)
 }
 
@@ -241,13 +241,13 @@ func TestUnreadableLog(t *testing.T) {
 	t.Run("costs only its partition", func(t *testing.T) {
 		w := newWorld()
 		w.logErrs = map[model.PartitionKey]error{clicks0: errors.New("no leader")}
-		wantOutcome(t, w.run(billing), execute.ExitUnsure, verdict.StartUnknown, "clicks-0: no leader")
+		wantOutcome(t, w.run(billing), execute.ExitUnsure, plan.StartUnknown, "clicks-0: no leader")
 		w.wantOffsets(t, 100, 150, 200)
 	})
 	t.Run("moves nothing if an ACL is missing", func(t *testing.T) {
 		w := newWorld()
 		w.logErrs = map[model.PartitionKey]error{clicks0: fmt.Errorf("cannot describe: %w", execute.ErrDenied)}
-		wantOutcome(t, w.run(billing), execute.ExitUnsure, verdict.StartWait, "clicks-0: cannot describe")
+		wantOutcome(t, w.run(billing), execute.ExitUnsure, plan.StartWait, "clicks-0: cannot describe")
 		w.wantOffsets(t, 40, 150, 200)
 	})
 }
@@ -256,7 +256,7 @@ func TestRefusedCommitHasAnErrorForEachPartition(t *testing.T) {
 	w := newWorld()
 	w.commitErr, w.edit = execute.ErrDenied, func(a *Answer) { a.Plan.ExpireOneByOne = true }
 	r := w.run(billing)
-	wantOutcome(t, r, execute.ExitUnsure, verdict.StartWait, "cannot set the offset on clicks-0, orders-0, orders-1: an ACL is missing")
+	wantOutcome(t, r, execute.ExitUnsure, plan.StartWait, "cannot set the offset on clicks-0, orders-0, orders-1: an ACL is missing")
 	for _, o := range r.Offsets {
 		if o.Status != execute.Failed || !errors.Is(o.Err, execute.ErrDenied) {
 			t.Errorf("%+v", o)

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -19,8 +19,8 @@ type Options struct {
 	IgnoreDisk bool
 }
 
-func (o Options) choice() verdict.Choice {
-	return verdict.Choice{Rewind: o.Rewind, AutoOffsetReset: o.AutoOffsetReset}
+func (o Options) choice() plan.Choice {
+	return plan.Choice{Rewind: o.Rewind, AutoOffsetReset: o.AutoOffsetReset}
 }
 
 // checkGroup returns an error if an answer is about another group than the operator's.

@@ -10,7 +10,7 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/execute"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -21,7 +21,7 @@ var (
 
 // decideRaise returns the raise to make on a topic with the present limits. Its status is Planned if there is one to
 // send, and it then has an Obstacle if a further limit stays too low.
-func decideRaise(planned verdict.PlannedRaise, present TopicLimits, o Options) Raise {
+func decideRaise(planned plan.PlannedRaise, present TopicLimits, o Options) Raise {
 	raise := Raise{Topic: planned.Topic(), From: present.OnLeaders, ExtraDisk: planned.ExtraDisk, Shrunk: planned.Shrunk}
 	hasRisen := false
 	for _, key := range topicconfig.Keys() {
@@ -96,8 +96,8 @@ func (r *run) raise(ctx context.Context) (limitsAreNewer bool, err error) {
 
 // dueRaises returns, by topic, the raises of the plan that the run has not decided on, or tries again. It first forgets each
 // raise that was put off until a newer plan, if this is one.
-func (r *run) dueRaises() map[string]verdict.PlannedRaise {
-	due := map[string]verdict.PlannedRaise{}
+func (r *run) dueRaises() map[string]plan.PlannedRaise {
+	due := map[string]plan.PlannedRaise{}
 	for _, planned := range r.plan().Raises {
 		due[planned.Topic()] = planned
 	}
@@ -114,7 +114,7 @@ func (r *run) dueRaises() map[string]verdict.PlannedRaise {
 }
 
 // isOpen reports whether a raise of the plan starts from a limit that Kafka still has, as far as this run knows.
-func (r *run) isOpen(planned verdict.PlannedRaise) bool {
+func (r *run) isOpen(planned plan.PlannedRaise) bool {
 	inForce, wasRead := r.inForce[planned.Topic()]
 	for _, key := range topicconfig.Keys() {
 		if planned.Limits.Get(key) != 0 && !key.KeepsLess(planned.From.Get(key), inForce.Get(key)) {

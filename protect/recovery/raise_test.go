@@ -7,7 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/execute"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -41,7 +41,7 @@ func TestRaiseOnlyMakesAFiniteLimitHigher(t *testing.T) {
 func TestPlanThatMisstatesTheOldLimitCannotLowerIt(t *testing.T) {
 	w := newWorld()
 	w.edit = func(a *Answer) {
-		a.Plan.Raises = []verdict.PlannedRaise{plannedRaise("orders", topicconfig.Limits{}, topicconfig.Limits{Age: 1, Size: 1})}
+		a.Plan.Raises = []plan.PlannedRaise{plannedRaise("orders", topicconfig.Limits{}, topicconfig.Limits{Age: 1, Size: 1})}
 	}
 	w.run(billing)
 	if want := (topicconfig.Limits{Age: hour, Size: topicconfig.Unlimited}); w.limits["orders"] != want || w.count("Alter") > 0 {
@@ -64,7 +64,7 @@ func TestOffsetsWaitUntilTheLeadersReportTheRaise(t *testing.T) {
 			t.Error("it took the offsets from a poll before the raise was in force")
 		}
 	}
-	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 }
 
 func TestOffsetsMoveAlthoughARaiseIsNotMade(t *testing.T) {
@@ -82,7 +82,7 @@ func TestOffsetsMoveAlthoughARaiseIsNotMade(t *testing.T) {
 		w := newWorld()
 		c.fault(w)
 		r := w.run(billing)
-		wantOutcome(t, r, c.exit, verdict.StartSafe, c.want)
+		wantOutcome(t, r, c.exit, plan.StartSafe, c.want)
 		w.wantOffsets(t, 100, 150, 200)
 		if r.Start.Until != model.Known(w.exporterTime().Add(hour)) || w.limits["orders"].Age != hour {
 			t.Errorf("%s: %+v with %v, want the deadline under the old limit", c.want, r.Start, w.limits)
@@ -92,12 +92,12 @@ func TestOffsetsMoveAlthoughARaiseIsNotMade(t *testing.T) {
 
 func TestRaiseThatIsNotReadBackHasFailed(t *testing.T) {
 	for want, c := range map[string]struct {
-		answer verdict.StartAnswer
+		answer plan.StartAnswer
 		fault  func(string, *TopicLimits)
 	}{
-		"still reports the old limit":       {verdict.StartSafe, func(_ string, l *TopicLimits) { l.OnLeaders.Age = hour }},
-		"read back: broker 2 is offline":    {verdict.StartUnknown, func(_ string, l *TopicLimits) { l.Unanswered = errors.New("broker 2 is offline") }},
-		"cannot raise clicks, orders: down": {verdict.StartUnknown, func(_ string, l *TopicLimits) { l.Err = errors.New("down") }},
+		"still reports the old limit":       {plan.StartSafe, func(_ string, l *TopicLimits) { l.OnLeaders.Age = hour }},
+		"read back: broker 2 is offline":    {plan.StartUnknown, func(_ string, l *TopicLimits) { l.Unanswered = errors.New("broker 2 is offline") }},
+		"cannot raise clicks, orders: down": {plan.StartUnknown, func(_ string, l *TopicLimits) { l.Err = errors.New("down") }},
 	} {
 		w := newWorld()
 		w.reportLimits = c.fault
@@ -115,7 +115,7 @@ func withoutDisks(a *Answer) {
 func TestIgnoreDisk(t *testing.T) {
 	w := newWorld()
 	w.edit = withoutDisks
-	wantOutcome(t, w.run(Options{Group: "billing", IgnoreDisk: true}), execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(Options{Group: "billing", IgnoreDisk: true}), execute.ExitDone, plan.StartSafe, "")
 	if w.limits["orders"].Age != neededAge {
 		t.Errorf("%v", w.limits)
 	}
@@ -129,7 +129,7 @@ func TestTopicThatEntersThePlanIsRaisedToo(t *testing.T) {
 				w.limits["late"] = topicconfig.Limits{Age: hour}
 			}
 		}
-		wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+		wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 		if w.limits["late"].Age != neededAge {
 			t.Errorf("after %s: %v", call, w.limits)
 		}
@@ -140,7 +140,7 @@ func TestTooSmallRaiseBySomeoneElseIsFinishedFromANewPlan(t *testing.T) {
 	w := newWorld()
 	w.poll()
 	w.limits["orders"] = topicconfig.Limits{Age: 2 * hour, Size: topicconfig.Unlimited}
-	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 	if w.limits["orders"].Age != neededAge {
 		t.Errorf("%v", w.limits)
 	}
@@ -154,7 +154,7 @@ func TestDeadlineCountsARaiseThatTheExporterHasYetToRead(t *testing.T) {
 		a.Plan.Raises, a.Plan.Topics = old.Raises, old.Topics
 	}
 	r := w.run(billing)
-	wantOutcome(t, r, execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, r, execute.ExitDone, plan.StartSafe, "")
 	if r.Start.Until != old.Topics[0].ResumeByIfRaised || w.count("Alter") != 1 {
 		t.Errorf("%+v after %v", r.Start, w.calls)
 	}

@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // Obstacle is the reason why a raise or an offset remains.
@@ -90,10 +91,10 @@ func (r *Result) conclude(o Options) {
 
 // leaveForOperator adds the steps of the plan that need a further flag, or that no run can take.
 func (r *Result) leaveForOperator(o Options) {
-	plan := &r.Answer.Plan
-	if plan.CanRewind() && !o.Rewind {
+	groupPlan := &r.Answer.Plan
+	if groupPlan.CanRewind() && !o.Rewind {
 		var rereads int64
-		for _, planned := range plan.Offsets {
+		for _, planned := range groupPlan.Offsets {
 			rereads = model.Sum(rereads, planned.Rereads)
 		}
 		cost := ""
@@ -102,30 +103,30 @@ func (r *Result) leaveForOperator(o Options) {
 		}
 		r.leave(NeedsRewind, "The group may have skipped records that are still in Kafka. To go back to them,"+cost+" run this command again with --rewind.")
 	}
-	if len(plan.NoRoom) > 0 {
-		r.leave(NeedsOperator, "The disks have no room for a higher retention of "+execute.List(plan.NoRoom)+". Add or free disk space, and run this command again.")
+	if len(groupPlan.NoRoom) > 0 {
+		r.leave(NeedsOperator, "The disks have no room for a higher retention of "+execute.List(groupPlan.NoRoom)+". Add or free disk space, and run this command again.")
 	}
-	if len(plan.ByHand) > 0 && plan.Kind == model.KindExternal {
+	if len(groupPlan.ByHand) > 0 && groupPlan.Kind == model.KindExternal {
 		r.leave(NeedsOperator, "This command cannot move offsets that are stored outside Kafka. The group's status page says how to.")
 	}
-	if plan.HasGap(verdict.NoHistory) {
+	if groupPlan.HasGap(plan.NoHistory) {
 		r.leave(NeedsExporter, "Once the exporter runs, run this command again with --from and the address of its status page.")
 	}
 }
 
 // undecidedOffsets returns the partitions whose target neither the plan nor the options tell.
-func undecidedOffsets(plan *verdict.GroupPlan, o Options) (offsets []Offset) {
-	_, keys := plan.Commits(o.choice())
+func undecidedOffsets(groupPlan *verdict.GroupPlan, o Options) (offsets []Offset) {
+	_, keys := groupPlan.Commits(o.choice())
 	isUndecided := map[model.PartitionKey]bool{}
 	for _, key := range keys {
 		isUndecided[key] = true
 	}
-	for _, planned := range plan.Offsets {
+	for _, planned := range groupPlan.Offsets {
 		offset := Offset{PartitionKey: planned.PartitionKey, From: planned.Committed, Reason: planned.Reason}
 		switch {
 		case isUndecided[planned.PartitionKey]:
 			offset.Outcome = remains(dependsOnReset)
-		case !planned.Committed.IsKnown() && plan.HasGap(verdict.NoHistory):
+		case !planned.Committed.IsKnown() && groupPlan.HasGap(plan.NoHistory):
 			offset.Outcome = remains(needsHistory)
 		default:
 			continue

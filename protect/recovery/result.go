@@ -5,7 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/execute"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -27,12 +27,12 @@ type Result struct {
 	// Errors has each failure once, with the topics or partitions that it concerns.
 	Errors []error
 	// Start is the answer of Answer.Plan. Its times are by the exporter's clock.
-	Start verdict.Start
+	Start plan.Start
 }
 
 // WithoutPlan returns the result of a run or a preview that got no plan.
 func WithoutPlan(executed bool, err error) Result {
-	return Result{Executed: executed, Errors: []error{err}, Start: verdict.Start{Answer: verdict.StartUnknown}}
+	return Result{Executed: executed, Errors: []error{err}, Start: plan.Start{Answer: plan.StartUnknown}}
 }
 
 // Outcome is the status of a raise or an offset, with its reason.
@@ -75,7 +75,7 @@ type Offset struct {
 	model.PartitionKey
 	// From is unknown if the group had no offset, and To if the target cannot be told.
 	From, To model.Maybe[model.Offset]
-	Reason   verdict.OffsetReason
+	Reason   plan.OffsetReason
 	Rereads  int64 // Rereads is how many records a rewind makes the group read twice.
 }
 
@@ -112,7 +112,7 @@ func (r Result) Exit() int {
 		return execute.ExitRemaining
 	case isPartial:
 		return execute.ExitUnsure
-	case len(r.Remaining) > 0, r.Start.Answer == verdict.StartWait:
+	case len(r.Remaining) > 0, r.Start.Answer == plan.StartWait:
 		return execute.ExitRemaining
 	}
 	return execute.ExitDone

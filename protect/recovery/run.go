@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -117,7 +118,7 @@ func (r *run) hasFurtherStep(seen look) bool {
 		}
 	}
 	commits, _ := seen.plan.Commits(r.choice())
-	return slices.ContainsFunc(commits, func(c verdict.Commit) bool { return !r.isSettled(c) && !newOffset(c, c.LogStart, r.Options).Stays() })
+	return slices.ContainsFunc(commits, func(c plan.Commit) bool { return !r.isSettled(c) && !newOffset(c, c.LogStart, r.Options).Stays() })
 }
 
 // finish returns the result, with the answer about the start that the last look at Kafka gives. err has ended the run, or is nil.
@@ -125,7 +126,7 @@ func (r *run) finish(seen look, err error) Result {
 	result := &r.result
 	switch {
 	case err != nil:
-		seen.plan.AddGap(verdict.StalePoll)
+		seen.plan.AddGap(plan.StalePoll)
 		result.Errors = append(result.Errors, err)
 	case seen.differs && !result.Needs(NeedsStop):
 		result.Errors = append(result.Errors, errNotSettled)
@@ -156,7 +157,7 @@ func (r *run) askForPlan(ctx context.Context) error {
 		return err
 	case a.ClusterID != r.clusterID:
 		return execute.OtherCluster(a.ClusterID, r.clusterID)
-	case a.Stale || a.Plan.HasGap(verdict.StalePoll):
+	case a.Stale || a.Plan.HasGap(plan.StalePoll):
 		return errors.New("the exporter's last poll is stale; its status page says why, and without --from this command reads the cluster itself")
 	}
 	if err := r.checkGroup(a); err != nil {

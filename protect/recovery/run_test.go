@@ -9,13 +9,13 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/execute"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 func TestRunRaisesAndThenMovesTheOffsets(t *testing.T) {
 	w := newWorld()
 	r := w.run(billing)
-	wantOutcome(t, r, execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, r, execute.ExitDone, plan.StartSafe, "")
 	want := map[model.PartitionKey]protect.Commit{orders0: {Offset: 100}, orders1: {Offset: 150, Metadata: "b"}, clicks0: {Offset: 200, Metadata: "c"}}
 	if !maps.Equal(w.commits, want) {
 		t.Errorf("the commits are %v, want metadata only where the offset stays", w.commits)
@@ -40,12 +40,12 @@ func TestRefusedExporterLeadsToNoWrite(t *testing.T) {
 		"another cluster":       func(a *Answer) { a.ClusterID = "c-2" },
 		`its ID is ""`:          func(a *Answer) { a.ClusterID = "" },
 		"stale":                 func(a *Answer) { a.Stale = true },
-		"poll is stale":         func(a *Answer) { a.Plan.AddGap(verdict.StalePoll) },
+		"poll is stale":         func(a *Answer) { a.Plan.AddGap(plan.StalePoll) },
 		`of the group "others"`: func(a *Answer) { a.Plan.Group = "others" },
 	} {
 		w := newWorld()
 		w.edit = edit
-		wantOutcome(t, w.run(billing), execute.ExitUnsure, verdict.StartUnknown, text)
+		wantOutcome(t, w.run(billing), execute.ExitUnsure, plan.StartUnknown, text)
 		if w.writes > 0 {
 			t.Errorf("%s: %v", text, w.calls)
 		}
@@ -63,7 +63,7 @@ func TestSecondRunChangesNothing(t *testing.T) {
 				w.answer = old
 				w.answer.Plan.Raises[0].Limits.Age += hour // A raise grows with the lag.
 			}
-			wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+			wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 			if w.writes > 0 {
 				t.Errorf("it wrote in %v", w.calls)
 			}
@@ -86,11 +86,11 @@ func TestKilledRunCanBeRepeated(t *testing.T) {
 		for calls := 1; calls < len(unbroken.calls); calls++ {
 			w := start()
 			w.killAt = calls
-			if r := w.run(options); r.Exit() != execute.ExitUnsure || r.Start.Answer == verdict.StartSafe {
+			if r := w.run(options); r.Exit() != execute.ExitUnsure || r.Start.Answer == plan.StartSafe {
 				t.Errorf("%s: exit %d and %+v after a kill behind %v", name, r.Exit(), r.Start, w.calls)
 			}
 			w.killAt = 0
-			wantOutcome(t, w.run(options), execute.ExitDone, verdict.StartSafe, "")
+			wantOutcome(t, w.run(options), execute.ExitDone, plan.StartSafe, "")
 			if !maps.Equal(w.commits, unbroken.commits) || !maps.Equal(w.limits, unbroken.limits) {
 				t.Errorf("%s: %v and %v after a kill behind %v", name, w.commits, w.limits, unbroken.calls[:calls])
 			}
@@ -123,7 +123,7 @@ func TestNoWaitLastsOverThreePolls(t *testing.T) {
 					c.fault(w)
 				}
 			}
-			answer := map[string]verdict.StartAnswer{"Alter": verdict.StartWait, "Commit": verdict.StartUnknown}[c.after]
+			answer := map[string]plan.StartAnswer{"Alter": plan.StartWait, "Commit": plan.StartUnknown}[c.after]
 			wantOutcome(t, w.run(billing), execute.ExitUnsure, answer, c.want)
 			w.wantOffsets(t, c.offset, 150, 200)
 			if waited := w.now.Sub(began).Duration(); waited > 3*pollInterval || waited < 2*pollInterval {
@@ -144,22 +144,22 @@ func TestPollThatBeganBeforeTheRaiseDoesNotCount(t *testing.T) {
 			t.Errorf("it committed after %v", waited)
 		}
 	}
-	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, plan.StartSafe, "")
 }
 
 func TestPartialPlanNeverCallsAStartSafe(t *testing.T) {
 	w := newWorld()
-	w.edit = func(a *Answer) { a.Plan.AddGap(verdict.OtherSidecars) }
-	wantOutcome(t, w.run(billing), execute.ExitUnsure, verdict.StartUnknown, "")
+	w.edit = func(a *Answer) { a.Plan.AddGap(plan.OtherSidecars) }
+	wantOutcome(t, w.run(billing), execute.ExitUnsure, plan.StartUnknown, "")
 	w.wantOffsets(t, 100, 150, 200)
 }
 
 func TestWithoutAnExporterNoMissingOffsetIsSet(t *testing.T) {
 	w := newWorld()
 	delete(w.commits, orders1)
-	w.edit = func(a *Answer) { a.Plan.AddGap(verdict.NoHistory) }
+	w.edit = func(a *Answer) { a.Plan.AddGap(plan.NoHistory) }
 	r := w.run(billing)
-	wantOutcome(t, r, execute.ExitUnsure, verdict.StartWait, "--from")
+	wantOutcome(t, r, execute.ExitUnsure, plan.StartWait, "--from")
 	w.wantOffsets(t, 100, -1, 200)
 	if w.limits["orders"].Age != neededAge {
 		t.Errorf("%+v with %v", r.Start, w.limits)
@@ -170,16 +170,16 @@ func TestPreview(t *testing.T) {
 	w := newWorld()
 	w.poll()
 	r := Preview(t.Context(), w, billing)
-	wantOutcome(t, r, execute.ExitRemaining, verdict.StartWait, "")
+	wantOutcome(t, r, execute.ExitRemaining, plan.StartWait, "")
 	if len(r.Raises) != 2 || r.Raises[0].Status != execute.Planned || len(r.Offsets) != 3 || r.Offsets[1].To != model.Known[model.Offset](100) {
 		t.Errorf("%+v", r)
 	}
-	wantOutcome(t, Preview(t.Context(), w, Options{Group: "other"}), execute.ExitUnsure, verdict.StartUnknown, "billing")
+	wantOutcome(t, Preview(t.Context(), w, Options{Group: "other"}), execute.ExitUnsure, plan.StartUnknown, "billing")
 
 	w.run(billing)
-	wantOutcome(t, Preview(t.Context(), w, billing), execute.ExitDone, verdict.StartSafe, "")
-	w.answer.Plan.AddGap(verdict.ReadFailed)
-	wantOutcome(t, Preview(t.Context(), w, billing), execute.ExitUnsure, verdict.StartUnknown, "")
+	wantOutcome(t, Preview(t.Context(), w, billing), execute.ExitDone, plan.StartSafe, "")
+	w.answer.Plan.AddGap(plan.ReadFailed)
+	wantOutcome(t, Preview(t.Context(), w, billing), execute.ExitUnsure, plan.StartUnknown, "")
 }
 
 func TestStepsThatNoRunCanTakeRemain(t *testing.T) {
@@ -189,12 +189,12 @@ func TestStepsThatNoRunCanTakeRemain(t *testing.T) {
 	for _, c := range []struct {
 		want   string
 		exit   int
-		answer verdict.StartAnswer
+		answer plan.StartAnswer
 		edit   func(*Answer)
 	}{
-		{"no room for a higher retention of logs", execute.ExitRemaining, verdict.StartSafe, func(a *Answer) { a.Plan.NoRoom = []string{"logs"} }},
-		{"stored outside Kafka", execute.ExitRemaining, verdict.StartWait, byHand(model.KindExternal)},
-		{"", execute.ExitDone, verdict.StartSafe, byHand(model.KindShare)}, // It resumes at the log start by itself.
+		{"no room for a higher retention of logs", execute.ExitRemaining, plan.StartSafe, func(a *Answer) { a.Plan.NoRoom = []string{"logs"} }},
+		{"stored outside Kafka", execute.ExitRemaining, plan.StartWait, byHand(model.KindExternal)},
+		{"", execute.ExitDone, plan.StartSafe, byHand(model.KindShare)}, // It resumes at the log start by itself.
 	} {
 		w := newWorld()
 		w.edit = c.edit

@@ -6,12 +6,12 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/execute"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // awaitPoll waits for the plan of a poll that began after this call, and for which isShown holds.
 func (r *run) awaitPoll(ctx context.Context, isShown func() bool) error {
-	if r.plan().HasGap(verdict.NoHistory) {
+	if r.plan().HasGap(plan.NoHistory) {
 		r.report("Polling the cluster again.")
 	} else {
 		r.report("Waiting for the exporter's next poll.")
@@ -27,7 +27,7 @@ func (r *run) awaitPoll(ctx context.Context, isShown func() bool) error {
 // has vanished until a second poll confirms that, and a KIP-848 group with old commits vanishes when its members stop. If no
 // poll reads the group, the run goes on with a plan that says so.
 func (r *run) awaitGroupRead(ctx context.Context) error {
-	isRead := func() bool { return r.watch.members.Exist || !r.plan().HasGap(verdict.ReadFailed) }
+	isRead := func() bool { return r.watch.members.Exist || !r.plan().HasGap(plan.ReadFailed) }
 	if err := r.awaitPoll(ctx, isRead); !errors.Is(err, execute.ErrNotShown) {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -137,7 +138,7 @@ func (c CheckStream) WithRaises(raises []raised.Raise) CheckStream {
 }
 
 // WithExtensions marks the risks on extended topics, whose forecasts must be those of [verdict.Judged].
-func (c CheckStream) WithExtensions(extensions map[string]verdict.Extension) CheckStream {
+func (c CheckStream) WithExtensions(extensions map[string]plan.Extension) CheckStream {
 	if risks := c.risks; risks != nil && len(extensions) > 0 {
 		c.risks = func(yield func(Risk) bool) {
 			for r := range risks {

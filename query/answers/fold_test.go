@@ -10,7 +10,7 @@ import (
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/query/answers"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -76,9 +76,9 @@ func incidentOnManyTopics(status execute.Status) answers.RecoverReport {
 	for i := range 100 {
 		key, lost := model.PartitionKey{Topic: topicName(i / 2), Partition: int32(i % 2)}, model.Offset(i+1)
 		r.Offsets = append(r.Offsets, recovery.Offset{
-			Outcome: outcome, PartitionKey: key, From: model.Known[model.Offset](0), To: model.Known(lost), Reason: verdict.BelowLogStart,
+			Outcome: outcome, PartitionKey: key, From: model.Known[model.Offset](0), To: model.Known(lost), Reason: plan.BelowLogStart,
 		})
-		r.Answer.Plan.Backfill = append(r.Answer.Plan.Backfill, verdict.Backfill{
+		r.Answer.Plan.Backfill = append(r.Answer.Plan.Backfill, plan.Backfill{
 			PartitionKey: key, To: lost, Records: int64(lost), FromTime: noon.Add(-model.Millis(i) * 1000), ToTime: noon.Add(model.Millis(i) * 1000), InDoubt: i == 99,
 		})
 	}

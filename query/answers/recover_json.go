@@ -3,7 +3,7 @@ package answers
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/execute"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -27,7 +27,7 @@ type RecoverJSON struct {
 	// Notes has remarks that ask for nothing.
 	Notes []string `json:"notes,omitempty"`
 	// Start is `wait` if an offset must move first, `unknown` if the plan is partial, and `start` if the consumers can be started.
-	Start verdict.StartAnswer `json:"start"`
+	Start plan.StartAnswer `json:"start"`
 	// StartMessage gives that answer in sentences.
 	StartMessage string `json:"start_message"`
 	// SafeToStart is true if the answer is `start`.
@@ -54,14 +54,14 @@ type raiseJSON struct {
 }
 
 type offsetJSON struct {
-	Topic     string               `json:"topic"`            // Topic is the topic's name.
-	Partition int32                `json:"partition"`        // Partition is the partition's number.
-	From      Number               `json:"from"`             // From is the old offset, or null if the group had none.
-	To        Number               `json:"to"`               // To is the new offset, or null if it cannot be told.
-	Reason    verdict.OffsetReason `json:"reason"`           // Reason says what the partition needs, as in the plan's `offsets`.
-	Rereads   int64                `json:"reread_records"`   // Rereads counts the records that a rewind makes the group read twice.
-	Status    execute.Status       `json:"status"`           // Status says what has become of the offset. An `unclear` write may still take effect.
-	Detail    string               `json:"detail,omitempty"` // Detail explains the statuses `remains`, `failed` and `unclear`.
+	Topic     string            `json:"topic"`            // Topic is the topic's name.
+	Partition int32             `json:"partition"`        // Partition is the partition's number.
+	From      Number            `json:"from"`             // From is the old offset, or null if the group had none.
+	To        Number            `json:"to"`               // To is the new offset, or null if it cannot be told.
+	Reason    plan.OffsetReason `json:"reason"`           // Reason says what the partition needs, as in the plan's `offsets`.
+	Rereads   int64             `json:"reread_records"`   // Rereads counts the records that a rewind makes the group read twice.
+	Status    execute.Status    `json:"status"`           // Status says what has become of the offset. An `unclear` write may still take effect.
+	Detail    string            `json:"detail,omitempty"` // Detail explains the statuses `remains`, `failed` and `unclear`.
 }
 
 // JSON returns the report for --output=json.
@@ -70,7 +70,7 @@ func (r RecoverReport) JSON() RecoverJSON {
 		Exit: r.Exit(), Group: r.Group, Executed: r.Executed,
 		Raises: []raiseJSON{}, Offsets: []offsetJSON{}, Remaining: []string{}, Errors: []string{},
 		Notes: r.Notes, Start: r.Start.Answer, StartMessage: r.startText(),
-		SafeToStart: r.Start.Answer == verdict.StartSafe, StartBefore: When{Maybe: r.Start.Until},
+		SafeToStart: r.Start.Answer == plan.StartSafe, StartBefore: When{Maybe: r.Start.Until},
 	}
 	if r.HasPlan {
 		out.Plan = &r.LastPlan

@@ -13,7 +13,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -25,7 +25,7 @@ const varies = "varies"
 type recoverTables struct {
 	raises   [][]recovery.Raise
 	offsets  [][]recovery.Offset
-	backfill [][]verdict.Backfill
+	backfill [][]plan.Backfill
 	names    nameSet
 }
 
@@ -119,12 +119,12 @@ func (t recoverTables) raiseRows() (rows [][]string) {
 
 // needsNoRow reports whether an offset keeps its value, and nothing has gone wrong with it alone.
 func needsNoRow(o recovery.Offset) bool {
-	return o.Stays() && o.Reason == verdict.OffsetKept && o.Detail() == ""
+	return o.Stays() && o.Reason == plan.OffsetKept && o.Detail() == ""
 }
 
 type offsetKind struct {
 	status               string
-	reason               verdict.OffsetReason
+	reason               plan.OffsetReason
 	hadOffset, hasTarget bool
 }
 
@@ -168,11 +168,11 @@ func partitionCell[T any](row []T, keyOf func(T) model.PartitionKey) string {
 
 type backfillKind struct{ inDoubt, growing, hasFromTime, hasToTime bool }
 
-func kindOfBackfill(b verdict.Backfill) backfillKind {
+func kindOfBackfill(b plan.Backfill) backfillKind {
 	return backfillKind{b.InDoubt, b.Growing, b.FromTime != 0, b.ToTime != 0}
 }
 
-func topicOfBackfill(b verdict.Backfill) string { return b.Topic }
+func topicOfBackfill(b plan.Backfill) string { return b.Topic }
 
 func (t recoverTables) backfillRows() (rows [][]string) {
 	for _, ranges := range t.backfill {
@@ -180,25 +180,25 @@ func (t recoverTables) backfillRows() (rows [][]string) {
 		if len(ranges) == 1 {
 			first, last = fmt.Sprint(ranges[0].From), fmt.Sprint(ranges[0].To-1)
 		}
-		partitions := partitionCell(ranges, func(b verdict.Backfill) model.PartitionKey { return b.PartitionKey })
+		partitions := partitionCell(ranges, func(b plan.Backfill) model.PartitionKey { return b.PartitionKey })
 		rows = append(rows, []string{human.Names(ranges, "topic", topicOfBackfill), partitions, first, last, backfillRecords(ranges), writtenText(ranges)})
 	}
 	return rows
 }
 
-func backfillRecords(ranges []verdict.Backfill) string {
-	records := human.Int(human.Sum(ranges, func(b verdict.Backfill) int64 { return b.Records }))
-	if slices.ContainsFunc(ranges, func(b verdict.Backfill) bool { return b.InDoubt }) {
+func backfillRecords(ranges []plan.Backfill) string {
+	records := human.Int(human.Sum(ranges, func(b plan.Backfill) int64 { return b.Records }))
+	if slices.ContainsFunc(ranges, func(b plan.Backfill) bool { return b.InDoubt }) {
 		records = "up to " + records
 	}
-	if slices.ContainsFunc(ranges, func(b verdict.Backfill) bool { return b.Growing }) {
+	if slices.ContainsFunc(ranges, func(b plan.Backfill) bool { return b.Growing }) {
 		records += " so far"
 	}
 	return records
 }
 
 // writtenText returns the times that enclose some ranges of one kind.
-func writtenText(ranges []verdict.Backfill) string {
+func writtenText(ranges []plan.Backfill) string {
 	from, to := ranges[0].FromTime, ranges[0].ToTime
 	for _, b := range ranges {
 		from, to = min(from, b.FromTime), max(to, b.ToTime)

@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -156,7 +157,7 @@ func (r RecoverReport) lastLines() (lines []string) {
 	switch {
 	case r.HasPlannedSteps():
 		return append(lines, "Nothing was changed. "+r.startText()+" To carry out this plan, run: "+r.ExecuteCommand)
-	case !r.Executed && r.Answer.Plan.HasGap(verdict.TopicsExcluded):
+	case !r.Executed && r.Answer.Plan.HasGap(plan.TopicsExcluded):
 		return append(lines, "Nothing was changed. "+r.startText()+" The command is: "+r.ExecuteCommand)
 	case !r.Executed:
 		return append(lines, "Nothing was changed. "+r.startText())

@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -108,7 +109,7 @@ type RecoveryOffset struct {
 	Partition int32 `json:"partition"`
 	// Reason says what the partition needs. With `below_log_start`, `expired`, `never_committed` or `moved_beyond_log_end`, a consumer
 	// that starts before the commit may skip records.
-	Reason verdict.OffsetReason `json:"reason"`
+	Reason plan.OffsetReason `json:"reason"`
 	// Committed is the committed offset, or null without a commit.
 	Committed Number `json:"committed"`
 	// LogStart is the log start offset.
@@ -172,7 +173,7 @@ type RecoveryExpiry struct {
 // RecoveryStart is a [verdict.Start] with its sentences.
 type RecoveryStart struct {
 	// Answer is `wait` if an offset must move first, `unknown` if the plan is partial, and `start` if the consumers can be started.
-	Answer verdict.StartAnswer `json:"answer"`
+	Answer plan.StartAnswer `json:"answer"`
 	// Safe is true if the answer is `start`.
 	Safe bool `json:"safe"`
 	// Until is by when the consumers must run under the present limits. No commit of the plan counts. It can be in the past, and is
@@ -184,8 +185,8 @@ type RecoveryStart struct {
 	Message string `json:"message"`
 }
 
-func newRecoveryStart(p *verdict.GroupPlan, s verdict.Start) RecoveryStart {
-	return RecoveryStart{s.Answer, s.Answer == verdict.StartSafe, When{s.Until}, When{s.UntilRaised}, wording.StartText(p, s)}
+func newRecoveryStart(p *verdict.GroupPlan, s plan.Start) RecoveryStart {
+	return RecoveryStart{s.Answer, s.Answer == plan.StartSafe, When{s.Until}, When{s.UntilRaised}, wording.StartText(p, s)}
 }
 
 // RecoveryBackfill is a [verdict.Backfill].
@@ -215,7 +216,7 @@ type RecoveryGap struct {
 	//   - `no_history`: `recover` ran without --from, and so knows no skips, expired offsets, overrides or `protect`.
 	//   - `unwatched_offset`: An offset is outside its log, on a topic that the exporter does not watch.
 	//   - `commit_failed`: A partition with the reason `nothing_unread` has not got its offset.
-	Reason verdict.GapReason `json:"reason"`
+	Reason plan.GapReason `json:"reason"`
 	// Topics lists the topics that this concerns. It is absent if it concerns the whole plan.
 	Topics []string `json:"topics,omitempty"`
 	// Message gives the reason in sentences.
@@ -226,16 +227,16 @@ type RecoveryGap struct {
 func NewRecovery(p *verdict.GroupPlan, s *model.Snapshot, interval model.Millis, now model.Instant) Recovery {
 	return Recovery{
 		ClusterID: s.ClusterID, PollStarted: at(s.Started), Polled: at(p.At), Now: at(now),
-		PollInterval: interval.Duration().Seconds(), Stale: p.HasGap(verdict.StalePoll), NeedsLogin: wording.Login(s.Secured),
+		PollInterval: interval.Duration().Seconds(), Stale: p.HasGap(plan.StalePoll), NeedsLogin: wording.Login(s.Secured),
 		Group: p.Group, Type: p.Kind.String(), HasMembers: p.HasMembers, NeverJoined: p.NeverJoined, SeemsAbandoned: p.SeemsAbandoned,
 		Raises: convert(p.Raises, newRecoveryRaise), LeftToProtect: p.LeftToProtect, UnderProtect: p.UnderProtect, NoRoom: p.NoRoom,
 		Offsets: convert(p.Offsets, newRecoveryOffset), ByHand: convert(p.ByHand, newRecoveryOffset), SaveOffsets: p.SaveOffsets,
 		Causes:       convert(p.Causes, newRecoveryCause),
 		OtherOffsets: convert(p.OtherOffsets, newRecoveryOffset), Topics: convert(p.Topics, newRecoveryTopic),
 		Expiry:   RecoveryExpiry{When{p.Expiry}, p.ExpireOneByOne, When{p.ExpiryIfRenewed}},
-		Start:    newRecoveryStart(p, p.Start(verdict.Choice{})),
+		Start:    newRecoveryStart(p, p.Start(plan.Choice{})),
 		Backfill: convert(p.Backfill, newRecoveryBackfill), LeftOut: p.LeftOut,
-		Partial: convert(p.Gaps, func(g verdict.Gap) RecoveryGap { return RecoveryGap{g.Reason, g.Topics, wording.GapText(p, g)} }),
+		Partial: convert(p.Gaps, func(g plan.Gap) RecoveryGap { return RecoveryGap{g.Reason, g.Topics, wording.GapText(p, g)} }),
 	}
 }
 
@@ -252,7 +253,7 @@ func (r *Recovery) Plan() verdict.GroupPlan {
 		OtherOffsets: convert(r.OtherOffsets, RecoveryOffset.planned), Topics: convert(r.Topics, RecoveryTopic.planned),
 		Expiry: r.Expiry.At.Maybe, ExpireOneByOne: r.Expiry.OneByOne, ExpiryIfRenewed: r.Expiry.IfRenewed.Maybe,
 		Backfill: convert(r.Backfill, RecoveryBackfill.planned), LeftOut: r.LeftOut,
-		Gaps: convert(r.Partial, func(g RecoveryGap) verdict.Gap { return verdict.Gap{Reason: g.Reason, Topics: g.Topics} }),
+		Gaps: convert(r.Partial, func(g RecoveryGap) plan.Gap { return plan.Gap{Reason: g.Reason, Topics: g.Topics} }),
 	}
 }
 
@@ -282,7 +283,7 @@ func groupKindNamed(name string) model.GroupKind {
 	return 0
 }
 
-func newRecoveryRaise(r verdict.PlannedRaise) RecoveryRaise {
+func newRecoveryRaise(r plan.PlannedRaise) RecoveryRaise {
 	limit := func(k topicconfig.Key) RecoveryLimit { return RecoveryLimit{r.From.Get(k), r.Limits.Get(k)} }
 	return RecoveryRaise{
 		Topic: r.Topic(), Age: limit(topicconfig.RetentionMs), Size: limit(topicconfig.RetentionBytes),
@@ -292,16 +293,16 @@ func newRecoveryRaise(r verdict.PlannedRaise) RecoveryRaise {
 	}
 }
 
-func (r RecoveryRaise) planned() verdict.PlannedRaise {
+func (r RecoveryRaise) planned() plan.PlannedRaise {
 	from := topicconfig.Limits{Age: model.Millis(r.Age.From), Size: model.Bytes(r.Size.From)}
 	to := topicconfig.Limits{Age: model.Millis(r.Age.To), Size: model.Bytes(r.Size.To)}
-	raise := verdict.NewRaise(r.Topic, from, to, r.ResetLocalRetention)
+	raise := plan.NewRaise(r.Topic, from, to, r.ResetLocalRetention)
 	raise.ExtraDisk, raise.DiskKnown, raise.Shrunk = r.ExtraDisk, r.DiskKnown, r.Shrunk
 	raise.UndoneAt = r.UndoneAt.Or(0)
-	return verdict.PlannedRaise{Raise: raise, EndsProtection: r.EndsProtection}
+	return plan.PlannedRaise{Raise: raise, EndsProtection: r.EndsProtection}
 }
 
-func newRecoveryOffset(o verdict.PlannedOffset) RecoveryOffset {
+func newRecoveryOffset(o plan.PlannedOffset) RecoveryOffset {
 	return RecoveryOffset{
 		Topic: o.Topic, Partition: o.Partition, Reason: o.Reason, Committed: number(o.Committed), LogStart: o.LogStart, Target: o.Target,
 		DependsOnReset: o.DependsOnReset, Rewind: number(o.Rewind), Rereads: o.Rereads, RewindUntil: When{o.RewindUntil},
@@ -309,9 +310,9 @@ func newRecoveryOffset(o verdict.PlannedOffset) RecoveryOffset {
 	}
 }
 
-func (o RecoveryOffset) planned() verdict.PlannedOffset {
+func (o RecoveryOffset) planned() plan.PlannedOffset {
 	offset := func(n Number) model.Maybe[model.Offset] { return model.MaybeOf(model.Offset(n.Or(0)), n.IsKnown()) }
-	return verdict.PlannedOffset{
+	return plan.PlannedOffset{
 		Topic: o.Topic, Partition: o.Partition,
 		Reason: o.Reason, Committed: offset(o.Committed), LogStart: o.LogStart, Target: o.Target,
 		DependsOnReset: o.DependsOnReset, Rewind: offset(o.Rewind), Rereads: o.Rereads, RewindUntil: o.RewindUntil.Maybe,
@@ -319,12 +320,12 @@ func (o RecoveryOffset) planned() verdict.PlannedOffset {
 	}
 }
 
-func newRecoveryTopic(t verdict.PlannedTopic) RecoveryTopic {
+func newRecoveryTopic(t plan.PlannedTopic) RecoveryTopic {
 	return RecoveryTopic{t.Topic, t.Partitions, t.UsesEarliest, t.Limits.Age, t.Limits.Size, When{t.ResumeBy}, When{t.ResumeByIfRaised}}
 }
 
-func (t RecoveryTopic) planned() verdict.PlannedTopic {
-	return verdict.PlannedTopic{
+func (t RecoveryTopic) planned() plan.PlannedTopic {
+	return plan.PlannedTopic{
 		Topic: t.Topic, Partitions: t.Partitions, UsesEarliest: t.UsesEarliest, Limits: topicconfig.Limits{Age: t.Age, Size: t.Size},
 		ResumeBy: t.Until.Maybe, ResumeByIfRaised: t.UntilRaised.Maybe,
 	}
@@ -335,13 +336,13 @@ func newRecoveryCause(c verdict.PlannedCause) RecoveryCause {
 	return RecoveryCause{c.Cause, c.Topics, why, remedy}
 }
 
-func newRecoveryBackfill(b verdict.Backfill) RecoveryBackfill {
+func newRecoveryBackfill(b plan.Backfill) RecoveryBackfill {
 	timestamp := func(t model.Instant) When { return When{model.MaybeOf(t, t != 0)} }
 	return RecoveryBackfill{b.Topic, b.Partition, b.From, b.To, b.Records, timestamp(b.FromTime), timestamp(b.ToTime), b.Growing, b.InDoubt}
 }
 
-func (b RecoveryBackfill) planned() verdict.Backfill {
-	return verdict.Backfill{
+func (b RecoveryBackfill) planned() plan.Backfill {
+	return plan.Backfill{
 		Topic: b.Topic, Partition: b.Partition,
 		From: b.From, To: b.To, Records: b.Records, FromTime: b.FromTime.Or(0), ToTime: b.ToTime.Or(0), Growing: b.Growing, InDoubt: b.InDoubt,
 	}

@@ -9,7 +9,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/sim"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -119,7 +119,7 @@ func (v *pageVisit) runStep(step wording.PlanStep) (refusal error) {
 	switch {
 	case strings.Contains(note, "save its offsets"),
 		strings.Contains(note, "If it should read") && v.readsOnlySomePartitions(),
-		ifNotEarliest.MatchString(note) && v.autoOffsetReset() == verdict.Earliest,
+		ifNotEarliest.MatchString(note) && v.autoOffsetReset() == plan.Earliest,
 		onlyIfSkipped && (!v.hasSkipped() || v.rewinds == 0):
 		return nil
 	}

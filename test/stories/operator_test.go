@@ -11,7 +11,7 @@ import (
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/test/helpers/sim"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // operator does what a notification, the status page or recover says about the group billing, and nothing else. It heeds only
@@ -98,9 +98,9 @@ func (o *operator) isStuck() bool {
 // autoOffsetReset returns what the consumers' config says.
 func (o *operator) autoOffsetReset() string {
 	if c := o.billing()[0]; c.Latest || c.Fails || c.ByDuration > 0 {
-		return verdict.Latest
+		return plan.Latest
 	}
-	return verdict.Earliest
+	return plan.Earliest
 }
 
 // logStep notes a step that takes effect now.
@@ -211,7 +211,7 @@ func (o *operator) runRecover(options recovery.Options, stopsIfStuck bool) {
 		if strings.Contains(asked, "--auto-offset-reset") {
 			options.AutoOffsetReset = o.autoOffsetReset()
 		}
-		if options != before || stops || strings.Contains(asked, "Run this command again") || result.Start.Answer != verdict.StartSafe {
+		if options != before || stops || strings.Contains(asked, "Run this command again") || result.Start.Answer != plan.StartSafe {
 			continue
 		}
 		if now := o.story.Now; o.startBy(max(now, result.Start.Until.Or(now))) {

@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -21,12 +22,12 @@ func (e *exporter) groupPlan(group string) (verdict.GroupPlan, error) {
 
 // rewindsOf returns, by partition, where a rewind by its group's plan puts a consumer. It is empty if the plan has no rewind.
 func (e *exporter) rewindsOf(c *sim.Consumer) map[int]model.Offset {
-	plan, err := e.groupPlan(c.Group)
-	if err != nil || !plan.CanRewind() {
+	p, err := e.groupPlan(c.Group)
+	if err != nil || !p.CanRewind() {
 		return nil
 	}
 	rewinds := map[int]model.Offset{}
-	commits, _ := plan.Commits(verdict.Choice{Rewind: true})
+	commits, _ := p.Commits(plan.Choice{Rewind: true})
 	for _, commit := range commits {
 		if commit.Topic == c.Topic.Name && (commit.Rewind.IsKnown() || commit.Reason.Moves()) {
 			rewinds[int(commit.Partition)] = commit.To

@@ -13,7 +13,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/test/helpers/sim"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // TestRandomStarts holds each run of recover --execute to its answer, whatever has happened to the group before:
@@ -35,7 +35,7 @@ func TestRandomStarts(t *testing.T) {
 			runs[outcome]++
 		}
 		stories++
-		if trial.answer == verdict.StartSafe {
+		if trial.answer == plan.StartSafe {
 			starts++
 		}
 		return judgement{string(trial.answer), strings.Join(trial.story.out.lines, "\n"), err}
@@ -63,8 +63,8 @@ type startTrial struct {
 	// is older than the group.
 	unreadFrom map[model.PartitionKey]model.Offset
 
-	answer   verdict.StartAnswer // that of the last run
-	outcomes []string            // the answer of each run, and the reason for an unknown
+	answer   plan.StartAnswer // that of the last run
+	outcomes []string         // the answer of each run, and the reason for an unknown
 }
 
 func (t *startTrial) play() error {
@@ -84,7 +84,7 @@ func (t *startTrial) play() error {
 	if err != nil {
 		return err
 	}
-	if t.answer != verdict.StartSafe {
+	if t.answer != plan.StartSafe {
 		return t.judgeLastRun()
 	}
 	return t.startBefore(result.Start.Until.Or(s.Now))
@@ -125,8 +125,8 @@ func (t *startTrial) recoverAsAsked() (result recovery.Result, _ error) {
 		args = append(args, flags...)
 		stops = result.Needs(recovery.NeedsStop)
 		asksForMore := len(flags) > 0 || stops || result.Needs(recovery.NeedsAnotherRun)
-		retries := t.answer != verdict.StartSafe && len(t.story.faults.failed) > 0
-		isContent := t.answer == verdict.StartSafe && takesFirstStart
+		retries := t.answer != plan.StartSafe && len(t.story.faults.failed) > 0
+		isContent := t.answer == plan.StartSafe && takesFirstStart
 		if runsAgain := asksForMore || retries; isContent || !runsAgain {
 			break
 		}
@@ -170,14 +170,14 @@ func (t *startTrial) recoverAndJudge(args []string) (result recovery.Result, _ e
 func (t *startTrial) judgeAnswer(result recovery.Result, rewinds bool) error {
 	outcome, err := string(t.answer), error(nil)
 	switch t.answer {
-	case verdict.StartSafe:
+	case plan.StartSafe:
 		err = t.checkNoSkip("at once")
-	case verdict.StartWait:
+	case plan.StartWait:
 		awaitsRewind := rewinds && slices.ContainsFunc(t.partitions(), readPartition.hasSkipped)
 		if !awaitsRewind && !slices.ContainsFunc(t.partitions(), readPartition.mustMove) {
 			err = errors.New("recover says to wait, but no offset must move")
 		}
-	case verdict.StartUnknown:
+	case plan.StartUnknown:
 		reason, isJustified := t.reasonForUnknown()
 		if !isJustified && result.Needs(recovery.NeedsAutoOffsetReset) && result.Answer.Plan.NeverJoined {
 			// Kafka does not show which partitions such a consumer has. The next run has the flag, and must say "start".
@@ -198,7 +198,7 @@ func (t *startTrial) reasonForUnknown() (reason string, exists bool) {
 	_, planErr := s.exporter.groupPlan("billing")
 	isGone := !s.HasMembers("billing") && len(s.commitsOf("billing")) == 0
 	switch {
-	case isGone && errors.Is(planErr, verdict.ErrNoSuchGroup) && t.script.isForgottenVisitor():
+	case isGone && errors.Is(planErr, plan.ErrNoSuchGroup) && t.script.isForgottenVisitor():
 		return "for a visitor that left over a week ago", true
 	case slices.ContainsFunc(s.faults.failed, func(call kafkaCall) bool { return call != "Alter" }):
 		return "after a failed request", true

@@ -116,3 +116,32 @@ func Reads(f *forecast.Pair) bool {
 	mayHaveReadAll := f.Quality.Reason == model.Known(forecast.SingleOffsetGap) && !f.HasStoppedOutOfRange()
 	return f.Status.Expected() && !mayHaveReadAll
 }
+
+// Resumption is what a group reads of a partition once someone starts it.
+type Resumption struct {
+	// Pair is the forecast for a group that does not count as abandoned.
+	*forecast.Pair
+	// Reason is InUse, Uncommitted, MayBeMarkers, Left or Exempt.
+	Reason Reason
+	// SeemsAbandoned is a guess, which may change only the words of a plan.
+	SeemsAbandoned bool
+}
+
+// Resume returns what a group reads of the partition of f once someone starts it.
+func (q Requirement) Resume(f *forecast.Pair) Resumption {
+	r := Resumption{Pair: f.IfStartedAgain(), SeemsAbandoned: f.Status == forecast.StatusAbandoned}
+	switch {
+	case q.Exempt():
+		r.Reason = Exempt
+	case r.Status.Retired():
+		r.Reason = Left
+	case r.Status == forecast.StatusNeverCommitted:
+		r.Reason = Uncommitted
+	case r.Status == forecast.StatusRemainder:
+		r.Reason = MayBeMarkers
+	}
+	return r
+}
+
+// MustReadPair reports whether a group must read the partition of f.
+func (q Requirement) MustReadPair(f *forecast.Pair) bool { return q.MustRead(f.Status.Expected()) }

@@ -14,7 +14,7 @@ import (
 // RememberedTopics yields the existing topics on which a remembered group still counts as a reader. g may be nil.
 func (r Requirements) RememberedTopics(s *model.Snapshot, g *remembered.Group) iter.Seq[*remembered.Topic] {
 	return func(yield func(*remembered.Topic) bool) {
-		if g == nil || !watches(s, g.Name) {
+		if g == nil || !s.WatchesGroup(g.Name) {
 			return
 		}
 		for i := range g.Topics {
@@ -40,7 +40,7 @@ func (r Requirements) RememberedOn(s *model.Snapshot, report *forecast.Report, t
 	}
 	for _, g := range report.Remembered.Groups {
 		t := g.Topic(topic)
-		if t == nil || !watches(s, g.Name) {
+		if t == nil || !s.WatchesGroup(g.Name) {
 			continue
 		}
 		endsInPossibleMarkers := slices.ContainsFunc(t.Offsets, func(o remembered.Offset) bool { return o.MarkersTo > 0 })
@@ -53,11 +53,5 @@ func (r Requirements) RememberedOn(s *model.Snapshot, report *forecast.Report, t
 
 // IsRemembered reports whether the plan of a group has remembered offsets.
 func IsRemembered(s *model.Snapshot, report *forecast.Report, group string) bool {
-	return report.Remembered.Group(group) != nil && watches(s, group)
-}
-
-// watches reports whether a group belongs to this exporter's shard and passes its filters.
-func watches(s *model.Snapshot, group string) bool {
-	_, isExcluded := slices.BinarySearch(s.GroupsUnwatched, group)
-	return !isExcluded && s.Shard.Owns(group)
+	return report.Remembered.Group(group) != nil && s.WatchesGroup(group)
 }

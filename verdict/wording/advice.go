@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // advise sets the advice and the steps from the plan of a decision. They stand in the order of doing them: whether anything
@@ -45,7 +46,7 @@ func (m *draft) advise(d *verdict.Decision) {
 
 // messageRaise returns the raise that a message has, or nil. That for a visitor is left to its plan, because the first
 // question is whether it must read at all.
-func messageRaise(plan *verdict.Plan) *verdict.Raise {
+func messageRaise(plan *verdict.Plan) *plan.Raise {
 	if plan.ForVisitor {
 		return nil
 	}
@@ -57,7 +58,7 @@ func hasDeletedRecords(d *verdict.Decision) bool {
 	return d.Alert != verdict.NotConsumed && (d.Threat.Lost != nil || d.Risk == verdict.Losing || d.Risk == verdict.Lost)
 }
 
-func raiseWords(raise *verdict.Raise) string { return raise.Limits.Words(raise.ExtraDisk) }
+func raiseWords(raise *plan.Raise) string { return raise.Limits.Words(raise.ExtraDisk) }
 
 // adviseOnGroup adds the cautions that stand before all steps, and the cure.
 func (m *draft) adviseOnGroup(d *verdict.Decision) {

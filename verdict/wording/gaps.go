@@ -8,35 +8,36 @@ import (
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // GapText says in whole sentences why a plan is partial.
-func GapText(p *verdict.GroupPlan, g verdict.Gap) string {
+func GapText(p *verdict.GroupPlan, g plan.Gap) string {
 	topics := topicList(g.Topics)
 	switch g.Reason {
-	case verdict.OtherSidecars:
+	case plan.OtherSidecars:
 		return "This sidecar watches only the partitions that its broker leads. Each other sidecar has the plan for its own."
-	case verdict.TopicsExcluded:
+	case plan.TopicsExcluded:
 		return "The topic filters exclude topics of this group."
-	case verdict.UnwatchedOffset:
+	case plan.UnwatchedOffset:
 		return "The exporter does not watch " + topics + ", where an offset of the group is outside the log."
-	case verdict.BeyondLogEnd:
+	case plan.BeyondLogEnd:
 		return beyondEndText(p)
-	case verdict.NoOffsets:
+	case plan.NoOffsets:
 		if topics == "" {
 			return "The group has no offsets, so a start applies auto.offset.reset."
 		}
 		return "The group has no offset left on " + topics + ", so a start applies auto.offset.reset there."
-	case verdict.NoCommitOnTopic:
+	case plan.NoCommitOnTopic:
 		if p.NeverJoined {
 			return "The group has never committed on some partitions of " + topics + " where records wait. If it does not read those, they can be left out."
 		}
 		return "The group has never committed on " + topics + ", although its members had records there. They may be stuck, or may never commit."
-	case verdict.CommitFailed:
+	case plan.CommitFailed:
 		return "A partition of " + topics + " has no offset, because its commit has failed."
-	case verdict.StalePoll:
+	case plan.StalePoll:
 		return "The exporter's last poll has failed or is too old, so offsets may have changed since."
-	case verdict.NoHistory:
+	case plan.NoHistory:
 		return "This plan is not from a running exporter, so it lacks skips, expired offsets, overrides and protect."
 	}
 	if topics == "" {
@@ -56,25 +57,25 @@ func beyondEndText(p *verdict.GroupPlan) string {
 }
 
 // nextStep says how to get an answer about the start in spite of a gap.
-func nextStep(p *verdict.GroupPlan, g verdict.Gap) string {
+func nextStep(p *verdict.GroupPlan, g plan.Gap) string {
 	switch g.Reason {
-	case verdict.OtherSidecars:
+	case plan.OtherSidecars:
 		return "Follow the plan at each sidecar, and start the consumers when none says to wait."
-	case verdict.TopicsExcluded:
+	case plan.TopicsExcluded:
 		return "Run recover with --execute, which checks the offsets there."
-	case verdict.UnwatchedOffset:
+	case plan.UnwatchedOffset:
 		return "Run recover without --from, and then run this command again."
-	case verdict.BeyondLogEnd:
+	case plan.BeyondLogEnd:
 		return "Reset it to the time up to which it has read, with --reset-offsets --to-datetime, as the runbook of KafkaRetentionForecastMissing says."
-	case verdict.NoOffsets:
+	case plan.NoOffsets:
 		return "Set its offsets with --reset-offsets --to-earliest, or set required: false for a topic that it no longer reads."
-	case verdict.NoCommitOnTopic:
+	case plan.NoCommitOnTopic:
 		if p.NeverJoined {
 			return "If it does, run recover with --auto-offset-reset=earliest or --auto-offset-reset=latest."
 		}
 		return "If they should commit there, run recover with --auto-offset-reset=earliest or --auto-offset-reset=latest. " +
 			"Otherwise add an override that names both the group and the topic, with required: false."
-	case verdict.NoHistory:
+	case plan.NoHistory:
 		return "Once the exporter runs, run recover with --from and the address of its status page."
 	}
 	return "Mend the cause, and check the plan again."

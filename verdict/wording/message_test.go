@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -36,7 +37,7 @@ func TestOnlyAMessageLogsIn(t *testing.T) {
 		Alert: verdict.RecordsLost, Risk: verdict.Losing, Cause: verdict.NoMembers,
 		Threat: verdict.Threat{NoLossExpected: true},
 		Plan: verdict.Plan{
-			Raise: &verdict.Raise{Change: topicconfig.Change{Topic: "orders", Set: []topicconfig.Entry{{Name: "retention.ms", Value: "1"}}}},
+			Raise: &plan.Raise{Change: topicconfig.Change{Topic: "orders", Set: []topicconfig.Entry{{Name: "retention.ms", Value: "1"}}}},
 			Group: "billing", InGroup: movesAnOffset,
 		},
 	}

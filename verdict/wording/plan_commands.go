@@ -10,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // These are sizes in bytes.
@@ -35,7 +36,7 @@ func raiseCommands(p *verdict.GroupPlan) (commands, patches string) {
 			isLosing[o.Topic] = true
 		}
 	}
-	var first, rest []verdict.PlannedRaise
+	var first, rest []plan.PlannedRaise
 	for _, r := range p.Raises {
 		if isLosing[r.Topic()] {
 			first = append(first, r)
@@ -56,7 +57,7 @@ func raiseCommands(p *verdict.GroupPlan) (commands, patches string) {
 
 // shiftByZero returns the dry runs that shift some committed offsets by 0. That moves an offset below the log start up to
 // it, commits any other again, and fails if one has expired. So it is right at any time.
-func shiftByZero(group string, offsets []verdict.PlannedOffset) (commands []Command) {
+func shiftByZero(group string, offsets []plan.PlannedOffset) (commands []Command) {
 	start := Tool(consumerGroupsTool).Group(group)
 	values := topicOptions(offsets)
 	for len(values) > 0 {
@@ -71,7 +72,7 @@ func shiftByZero(group string, offsets []verdict.PlannedOffset) (commands []Comm
 }
 
 // topicOptions returns values of --topic, such as "orders:0,1", for offsets that are sorted by topic.
-func topicOptions(offsets []verdict.PlannedOffset) (values []string) {
+func topicOptions(offsets []plan.PlannedOffset) (values []string) {
 	for i, o := range offsets {
 		partition, last := strconv.Itoa(int(o.Partition)), len(values)-1
 		if continuesTopic := i > 0 && offsets[i-1].Topic == o.Topic; continuesTopic && len(values[last]) < maxTopicOption {
@@ -85,14 +86,14 @@ func topicOptions(offsets []verdict.PlannedOffset) (values []string) {
 
 // setCommands returns a command that writes the targets of some offsets to a file, and the dry run that commits those. Kafka's
 // tool takes the log start for any lower offset.
-func setCommands(group string, offsets []verdict.PlannedOffset) []Command {
+func setCommands(group string, offsets []plan.PlannedOffset) []Command {
 	set := Tool(consumerGroupsTool).Group(group).With("--reset-offsets", "--from-file", resetFile, "--dry-run")
 	return []Command{append(printTargets(offsets), ">"+resetFile), set}
 }
 
 // printTargets returns a command that prints the targets of some offsets in the format of --from-file. printf is built into the
 // shell, so it takes any number of arguments.
-func printTargets(offsets []verdict.PlannedOffset) Command {
+func printTargets(offsets []plan.PlannedOffset) Command {
 	rows := make([]string, len(offsets))
 	for i, o := range offsets {
 		rows[i] = fmt.Sprintf("%s,%d,%d", o.Topic, o.Partition, o.Target)
@@ -102,12 +103,12 @@ func printTargets(offsets []verdict.PlannedOffset) Command {
 
 // rewound returns the offsets that a rewind sets, each with its target in that case. It includes those below the log start,
 // because a consumer that still runs may skip there too before it is stopped.
-func rewound(p *verdict.GroupPlan) []verdict.PlannedOffset {
-	return withRewinds(offsetsWhere(p.Offsets, func(o verdict.PlannedOffset) bool { return canRewind(o) || isBelowLogStart(o) }))
+func rewound(p *verdict.GroupPlan) []plan.PlannedOffset {
+	return withRewinds(offsetsWhere(p.Offsets, func(o plan.PlannedOffset) bool { return canRewind(o) || isBelowLogStart(o) }))
 }
 
 // withRewinds returns a copy of offsets in which each target is the first skipped offset, if there is one.
-func withRewinds(offsets []verdict.PlannedOffset) []verdict.PlannedOffset {
+func withRewinds(offsets []plan.PlannedOffset) []plan.PlannedOffset {
 	offsets = slices.Clone(offsets)
 	for i, o := range offsets {
 		offsets[i].Target = o.Rewind.Or(o.Target)
@@ -115,14 +116,14 @@ func withRewinds(offsets []verdict.PlannedOffset) []verdict.PlannedOffset {
 	return offsets
 }
 
-func canRewind(o verdict.PlannedOffset) bool { return o.Rewind.IsKnown() }
+func canRewind(o plan.PlannedOffset) bool { return o.Rewind.IsKnown() }
 
 // offsetsWhere returns the offsets that pass a test.
-func offsetsWhere(offsets []verdict.PlannedOffset, test func(verdict.PlannedOffset) bool) []verdict.PlannedOffset {
-	return slices.DeleteFunc(slices.Clone(offsets), func(o verdict.PlannedOffset) bool { return !test(o) })
+func offsetsWhere(offsets []plan.PlannedOffset, test func(plan.PlannedOffset) bool) []plan.PlannedOffset {
+	return slices.DeleteFunc(slices.Clone(offsets), func(o plan.PlannedOffset) bool { return !test(o) })
 }
 
-func hasCommit(o verdict.PlannedOffset) bool { return o.Committed.IsKnown() }
+func hasCommit(o plan.PlannedOffset) bool { return o.Committed.IsKnown() }
 
 // RewindCommand returns the dry run of a plan's rewind as one line for a script, or "" if the plan has no rewind. It also sets
 // the offsets that the group lacks.
@@ -130,9 +131,9 @@ func RewindCommand(p verdict.GroupPlan) string {
 	if !p.CanRewind() {
 		return ""
 	}
-	missing := offsetsWhere(p.Offsets, func(o verdict.PlannedOffset) bool { return !hasCommit(o) && !o.Rewind.IsKnown() })
+	missing := offsetsWhere(p.Offsets, func(o plan.PlannedOffset) bool { return !hasCommit(o) && !o.Rewind.IsKnown() })
 	offsets := append(rewound(&p), missing...)
-	slices.SortFunc(offsets, func(a, b verdict.PlannedOffset) int { return a.Compare(b.PartitionKey) })
+	slices.SortFunc(offsets, func(a, b plan.PlannedOffset) int { return a.Compare(b.PartitionKey) })
 	if len(offsets) == 1 {
 		target := strconv.FormatInt(int64(offsets[0].Target), 10)
 		command := Tool(consumerGroupsTool).Group(p.Group).With("--topic", topicOptions(offsets)[0])
@@ -147,11 +148,11 @@ func RestoreSteps(group string, offsets map[model.PartitionKey]model.Offset) Ste
 	if len(offsets) == 0 {
 		return nil
 	}
-	var sorted []verdict.PlannedOffset
+	var sorted []plan.PlannedOffset
 	for partition, offset := range offsets {
-		sorted = append(sorted, verdict.PlannedOffset{PartitionKey: partition, Target: offset})
+		sorted = append(sorted, plan.PlannedOffset{PartitionKey: partition, Target: offset})
 	}
-	slices.SortFunc(sorted, func(a, b verdict.PlannedOffset) int { return a.Compare(b.PartitionKey) })
+	slices.SortFunc(sorted, func(a, b plan.PlannedOffset) int { return a.Compare(b.PartitionKey) })
 	commands := setCommands(group, sorted)
 	return Steps{
 		{Command: commands[0].Line(NoLogin), Note: "Write the offsets to a file."},

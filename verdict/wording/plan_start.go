@@ -8,18 +8,19 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // StartText says in whole sentences whether to start or restart the consumers of a plan's group. start is the plan's answer.
-func StartText(p *verdict.GroupPlan, start verdict.Start) string {
+func StartText(p *verdict.GroupPlan, start plan.Start) string {
 	verb := "start"
 	if p.HasMembers {
 		verb = "restart"
 	}
 	switch start.Answer {
-	case verdict.StartWait:
+	case plan.StartWait:
 		return sentences("Do not "+verb+" the consumers yet.", firstStep(p, start.MustMove))
-	case verdict.StartUnknown:
+	case plan.StartUnknown:
 		text := "It is unknown whether a " + verb + " is safe."
 		for _, gap := range start.Gaps {
 			text = sentences(text, GapText(p, gap), nextStep(p, gap))
@@ -30,7 +31,7 @@ func StartText(p *verdict.GroupPlan, start verdict.Start) string {
 }
 
 // firstStep says what must happen before a start.
-func firstStep(p *verdict.GroupPlan, mustMove []verdict.PlannedOffset) string {
+func firstStep(p *verdict.GroupPlan, mustMove []plan.PlannedOffset) string {
 	step := "First set the group's offsets on " + partitionList(mustMove) + ", and then check the plan again."
 	if len(p.NoRoom) > 0 { // The log start may pass the new offsets before any poll has seen them.
 		return sentences(step, "If deletions keep undoing that, set auto.offset.reset to earliest, and then start them.")
@@ -39,7 +40,7 @@ func firstStep(p *verdict.GroupPlan, mustMove []verdict.PlannedOffset) string {
 }
 
 // safeStart says by when the consumers must run, after any step that would buy time.
-func safeStart(p *verdict.GroupPlan, start verdict.Start) string {
+func safeStart(p *verdict.GroupPlan, start plan.Start) string {
 	until, isDated := start.Until.Get()
 	var when, caution string
 	switch {
@@ -67,7 +68,7 @@ func safeStart(p *verdict.GroupPlan, start verdict.Start) string {
 	return sentences("Start the consumers"+when+".", caution)
 }
 
-func noOffsetText(offsets []verdict.PlannedOffset) string {
+func noOffsetText(offsets []plan.PlannedOffset) string {
 	if len(offsets) == 0 {
 		return ""
 	}
@@ -76,7 +77,7 @@ func noOffsetText(offsets []verdict.PlannedOffset) string {
 
 // startLimits says what a safe start does not cover.
 func startLimits(p *verdict.GroupPlan) (text string) {
-	isNotExpected := func(o verdict.PlannedOffset) bool { return o.Reason == verdict.NotExpected }
+	isNotExpected := func(o plan.PlannedOffset) bool { return o.Reason == plan.NotExpected }
 	if unexpected := offsetsWhere(slices.Concat(p.ByHand, p.OtherOffsets), isNotExpected); len(unexpected) > 0 {
 		text = "This leaves out " + partitionList(unexpected) + ", where the group has never committed."
 	}
@@ -93,7 +94,7 @@ func startLimits(p *verdict.GroupPlan) (text string) {
 }
 
 // partitionList names the partitions of some offsets.
-func partitionList(offsets []verdict.PlannedOffset) string {
+func partitionList(offsets []plan.PlannedOffset) string {
 	names := make([]string, len(offsets))
 	for i, o := range offsets {
 		names[i] = o.Name()

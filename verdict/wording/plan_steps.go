@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // PlanStep is one numbered step of a group's plan.
@@ -64,7 +65,7 @@ func PlanSteps(p verdict.GroupPlan) []PlanStep {
 	if len(p.Backfill) > 0 {
 		steps = append(steps, PlanStep{Kind: StepBackfill, Note: backfillNote(p.Backfill)})
 	}
-	return append(steps, PlanStep{Kind: StepStart, Note: StartText(&p, p.Start(verdict.Choice{}))})
+	return append(steps, PlanStep{Kind: StepStart, Note: StartText(&p, p.Start(plan.Choice{}))})
 }
 
 // PlanCautions returns what the reader must know before any step of a plan.
@@ -103,7 +104,7 @@ func notRaisedSteps(p *verdict.GroupPlan) (steps []PlanStep) {
 	return steps
 }
 
-func raisesNote(raises []verdict.PlannedRaise) string {
+func raisesNote(raises []plan.PlannedRaise) string {
 	var extraDisk model.Bytes
 	var shrunk, protected []string
 	knowsDisks := true
@@ -156,7 +157,7 @@ func offsetSteps(p *verdict.GroupPlan) (steps []PlanStep) {
 	if inDoubt := offsetsWhere(p.Offsets, dependsOnReset); len(inDoubt) > 0 {
 		note := "Unless it uses auto.offset.reset=earliest or has read any of these partitions since you loaded this page, " +
 			stopAndSet + partitionCount(inDoubt) + " where it has never committed, so that it skips no new record."
-		if p.HasGap(verdict.NoCommitOnTopic) {
+		if p.HasGap(plan.NoCommitOnTopic) {
 			note = sentences(note, "Leave out any partition on which its consumers will never commit, because an offset there would page for ever.")
 		}
 		add(StepSetUnlessEarliest, note, setCommands(p.Group, inDoubt))
@@ -175,26 +176,26 @@ func offsetSteps(p *verdict.GroupPlan) (steps []PlanStep) {
 	return steps
 }
 
-func mustBeSet(o verdict.PlannedOffset) bool {
-	return !hasCommit(o) && (o.Reason.Moves() || o.Reason == verdict.NothingUnread) && !o.DependsOnReset
+func mustBeSet(o plan.PlannedOffset) bool {
+	return !hasCommit(o) && (o.Reason.Moves() || o.Reason == plan.NothingUnread) && !o.DependsOnReset
 }
 
-func dependsOnReset(o verdict.PlannedOffset) bool { return o.DependsOnReset }
+func dependsOnReset(o plan.PlannedOffset) bool { return o.DependsOnReset }
 
-func isBelowLogStart(o verdict.PlannedOffset) bool { return o.Reason == verdict.BelowLogStart }
+func isBelowLogStart(o plan.PlannedOffset) bool { return o.Reason == plan.BelowLogStart }
 
-func isOvershot(o verdict.PlannedOffset) bool { return o.Reason == verdict.OffsetOvershot }
+func isOvershot(o plan.PlannedOffset) bool { return o.Reason == plan.OffsetOvershot }
 
 // canShift reports whether a shift by 0 is right for an offset. Kafka's tool would move an overshot one to the log end.
-func canShift(o verdict.PlannedOffset) bool { return hasCommit(o) && !isOvershot(o) }
+func canShift(o plan.PlannedOffset) bool { return hasCommit(o) && !isOvershot(o) }
 
-func isDueToExpire(o verdict.PlannedOffset) bool { return o.Reason == verdict.DueToExpire }
+func isDueToExpire(o plan.PlannedOffset) bool { return o.Reason == plan.DueToExpire }
 
 // needsShift reports whether the plan needs a commit of the offsets that the group has. It does not if it only sets offsets
 // where nothing is unread, if it only moves overshot ones back, or if it only rewinds, and does so on all partitions.
 func needsShift(p *verdict.GroupPlan) bool {
-	isNotRewound := func(o verdict.PlannedOffset) bool { return hasCommit(o) && !canRewind(o) }
-	isInvalid := func(o verdict.PlannedOffset) bool { return o.Reason.Moves() && !isOvershot(o) }
+	isNotRewound := func(o plan.PlannedOffset) bool { return hasCommit(o) && !canRewind(o) }
+	isInvalid := func(o plan.PlannedOffset) bool { return o.Reason.Moves() && !isOvershot(o) }
 	return slices.ContainsFunc(p.Offsets, isInvalid) || slices.ContainsFunc(p.Offsets, isDueToExpire) ||
 		p.CanRewind() && slices.ContainsFunc(p.Offsets, isNotRewound)
 }
@@ -283,7 +284,7 @@ func causeSteps(p *verdict.GroupPlan) (steps []PlanStep) {
 	return steps
 }
 
-func backfillNote(ranges []verdict.Backfill) string {
+func backfillNote(ranges []plan.Backfill) string {
 	var records int64
 	upTo, soFar := "", ""
 	for _, r := range ranges {
@@ -298,12 +299,12 @@ func backfillNote(ranges []verdict.Backfill) string {
 	return "Backfill the deleted offsets, which are " + upTo + human.Int(records) + soFar + ". This can wait until the consumers run."
 }
 
-func partitionCount(offsets []verdict.PlannedOffset) string {
+func partitionCount(offsets []plan.PlannedOffset) string {
 	return human.Count(len(offsets), "partition")
 }
 
 // topicsOf returns the topics of some offsets that are sorted by topic.
-func topicsOf(offsets []verdict.PlannedOffset) (topics []string) {
+func topicsOf(offsets []plan.PlannedOffset) (topics []string) {
 	for _, o := range offsets {
 		topics = append(topics, o.Topic)
 	}

@@ -10,28 +10,29 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 const planTime = model.Instant(1_800_000_000_000) // 2027-01-15 08:00:00 UTC
 
 // plannedOffset returns an offset of a log that starts at 100.
-func plannedOffset(topic string, partition int, reason verdict.OffsetReason) verdict.PlannedOffset {
-	o := verdict.PlannedOffset{Topic: topic, Partition: int32(partition), Reason: reason, LogStart: 100, Target: 500}
+func plannedOffset(topic string, partition int, reason plan.OffsetReason) plan.PlannedOffset {
+	o := plan.PlannedOffset{Topic: topic, Partition: int32(partition), Reason: reason, LogStart: 100, Target: 500}
 	switch reason {
-	case verdict.BelowLogStart:
+	case plan.BelowLogStart:
 		o.Committed, o.Target = model.Known[model.Offset](50), 100
-	case verdict.OffsetSkipped:
+	case plan.OffsetSkipped:
 		o.Committed, o.Rewind = model.Known(o.Target), model.Known[model.Offset](200)
-	case verdict.NoCommitYet:
+	case plan.NoCommitYet:
 		o.DependsOnReset = true
-	case verdict.OffsetKept, verdict.DueToExpire:
+	case plan.OffsetKept, plan.DueToExpire:
 		o.Committed = model.Known(o.Target)
 	}
 	return o
 }
 
 // planWith returns a plan for partitions of one topic, under which the group must run within an hour.
-func planWith(reasons ...verdict.OffsetReason) verdict.GroupPlan {
+func planWith(reasons ...plan.OffsetReason) verdict.GroupPlan {
 	p := verdict.GroupPlan{Group: "billing", Kind: model.KindClassic, At: planTime}
 	for i, reason := range reasons {
 		p.Offsets = append(p.Offsets, plannedOffset("orders", i, reason))
@@ -57,7 +58,7 @@ func paste(t *testing.T, block string) (calls [][]string) {
 }
 
 func TestEachResetOfAPlanHasItsOwnConditionAndPartitions(t *testing.T) {
-	p := planWith(verdict.BelowLogStart, verdict.OffsetExpired, verdict.NoCommitYet, verdict.OffsetSkipped, verdict.OffsetKept)
+	p := planWith(plan.BelowLogStart, plan.OffsetExpired, plan.NoCommitYet, plan.OffsetSkipped, plan.OffsetKept)
 	p.Group = "it's a.sh --bootstrap-server x\n"
 	const fromFile = "--reset-offsets --from-file reset.csv --dry-run "
 	want := []struct{ note, arguments string }{
@@ -90,7 +91,7 @@ func TestBlocksOfAHugePlanFitIntoAShell(t *testing.T) {
 			partitions = 5000
 		}
 		for partition := range partitions {
-			reason := []verdict.OffsetReason{verdict.BelowLogStart, verdict.OffsetExpired}[partition%2]
+			reason := []plan.OffsetReason{plan.BelowLogStart, plan.OffsetExpired}[partition%2]
 			p.Offsets = append(p.Offsets, plannedOffset(fmt.Sprintf("%0249d", topic), partition, reason))
 		}
 	}
@@ -123,50 +124,50 @@ func TestLastStepIsTheAnswerAboutTheStart(t *testing.T) {
 		atOnce = "the consumers at once. After any delay, check the plan again."
 		wait   = "Do not start the consumers yet. First set the group's offsets on orders-0, and then check the plan again."
 	)
-	type plan = verdict.GroupPlan
-	overdue, oneRaise := model.Known(planTime), make([]verdict.PlannedRaise, 1)
-	usesEarliest := []verdict.PlannedTopic{{Topic: "orders", UsesEarliest: true, ResumeBy: model.Known(model.Forever)}}
+	type groupPlan = verdict.GroupPlan
+	overdue, oneRaise := model.Known(planTime), make([]plan.PlannedRaise, 1)
+	usesEarliest := []plan.PlannedTopic{{Topic: "orders", UsesEarliest: true, ResumeBy: model.Known(model.Forever)}}
 	for name, c := range map[string]struct {
-		reason verdict.OffsetReason
-		edit   func(*plan)
+		reason plan.OffsetReason
+		edit   func(*groupPlan)
 		want   string
 	}{
-		"nothing moves":                    {verdict.OffsetKept, nil, "Start " + inTime},
-		"below the start":                  {verdict.BelowLogStart, nil, wait},
-		"expired":                          {verdict.OffsetExpired, nil, wait},
-		"never committed":                  {verdict.NoCommitYet, nil, wait},
-		"earliest":                         {verdict.BelowLogStart, func(p *plan) { p.Topics = usesEarliest }, "Start " + inTime},
-		"skipped":                          {verdict.OffsetSkipped, nil, "Start " + inTime},
-		"due to expire":                    {verdict.DueToExpire, nil, "Commit the offsets again first, or start " + inTime},
-		"no limit":                         {verdict.OffsetKept, func(p *plan) { p.Expiry = model.Known(model.Forever) }, "Start the consumers."},
-		"overdue":                          {verdict.OffsetKept, func(p *plan) { p.Expiry = overdue }, "Start " + atOnce},
-		"before a raise":                   {verdict.OffsetKept, func(p *plan) { p.Expiry, p.Raises = overdue, oneRaise }, "Raise the retention first, or start " + atOnce},
-		"backfill":                         {verdict.OffsetKept, func(p *plan) { p.Backfill, p.SaveOffsets = make([]verdict.Backfill, 1), true }, "Start " + inTime},
-		"partial, but an offset must move": {verdict.BelowLogStart, func(p *plan) { p.AddGap(verdict.ReadFailed) }, wait},
+		"nothing moves":                    {plan.OffsetKept, nil, "Start " + inTime},
+		"below the start":                  {plan.BelowLogStart, nil, wait},
+		"expired":                          {plan.OffsetExpired, nil, wait},
+		"never committed":                  {plan.NoCommitYet, nil, wait},
+		"earliest":                         {plan.BelowLogStart, func(p *groupPlan) { p.Topics = usesEarliest }, "Start " + inTime},
+		"skipped":                          {plan.OffsetSkipped, nil, "Start " + inTime},
+		"due to expire":                    {plan.DueToExpire, nil, "Commit the offsets again first, or start " + inTime},
+		"no limit":                         {plan.OffsetKept, func(p *groupPlan) { p.Expiry = model.Known(model.Forever) }, "Start the consumers."},
+		"overdue":                          {plan.OffsetKept, func(p *groupPlan) { p.Expiry = overdue }, "Start " + atOnce},
+		"before a raise":                   {plan.OffsetKept, func(p *groupPlan) { p.Expiry, p.Raises = overdue, oneRaise }, "Raise the retention first, or start " + atOnce},
+		"backfill":                         {plan.OffsetKept, func(p *groupPlan) { p.Backfill, p.SaveOffsets = make([]plan.Backfill, 1), true }, "Start " + inTime},
+		"partial, but an offset must move": {plan.BelowLogStart, func(p *groupPlan) { p.AddGap(plan.ReadFailed) }, wait},
 		"partial": {
-			verdict.OffsetKept, func(p *plan) { p.AddGap(verdict.ReadFailed) },
+			plan.OffsetKept, func(p *groupPlan) { p.AddGap(plan.ReadFailed) },
 			"It is unknown whether a start is safe. The group's offsets could not be read. Mend the cause, and check the plan again.",
 		},
 		"beyond the end": {
-			verdict.OffsetKept, func(p *plan) { p.Offsets[0].LogEnd = 50; p.AddGap(verdict.BeyondLogEnd, "orders") },
+			plan.OffsetKept, func(p *groupPlan) { p.Offsets[0].LogEnd = 50; p.AddGap(plan.BeyondLogEnd, "orders") },
 			"It is unknown whether a start is safe. The group is beyond the end of orders-0 (offset 500, log end 50), so a start applies " +
 				"auto.offset.reset there. Reset it to the time up to which it has read, with --reset-offsets --to-datetime, as the runbook " +
 				"of KafkaRetentionForecastMissing says.",
 		},
 		"members": {
-			verdict.OffsetKept, func(p *plan) { p.HasMembers = true },
+			plan.OffsetKept, func(p *groupPlan) { p.HasMembers = true },
 			"A restart of the consumers skips no record if they run again before 2027-01-15 09:00:00 UTC. After that time, check the plan again.",
 		},
 		"under protect": {
-			verdict.OffsetKept, func(p *plan) { p.UnderProtect = true },
+			plan.OffsetKept, func(p *groupPlan) { p.UnderProtect = true },
 			"Start " + inTime + " The deadline assumes that protect raises the retention no further.",
 		},
 		"never joins": {
-			verdict.OffsetKept, func(p *plan) { p.NeverJoined = true },
+			plan.OffsetKept, func(p *groupPlan) { p.NeverJoined = true },
 			"Start " + inTime + " This holds only for the committed offsets, and not for a job's own checkpoint.",
 		},
 		"no room for a raise": {
-			verdict.BelowLogStart, func(p *plan) { p.NoRoom = []string{"orders"} },
+			plan.BelowLogStart, func(p *groupPlan) { p.NoRoom = []string{"orders"} },
 			wait + " If deletions keep undoing that, set auto.offset.reset to earliest, and then start them.",
 		},
 	} {
@@ -189,7 +190,7 @@ func TestLastStepIsTheAnswerAboutTheStart(t *testing.T) {
 var condition = regexp.MustCompile(`(?i)\b(if|unless|otherwise)\b`)
 
 func TestConnectorMustBeStoppedAndNotPaused(t *testing.T) {
-	p := planWith(verdict.BelowLogStart)
+	p := planWith(plan.BelowLogStart)
 	p.Group = "connect-s3"
 	for _, text := range []string{PlanSteps(p)[0].Note, MembersText(p.Group, nil, false)} {
 		if !strings.Contains(text, "must be stopped, because a paused one stays") {
@@ -202,7 +203,7 @@ func TestNoCureSaysToStartBeforeTheOffsetsHaveMoved(t *testing.T) {
 	for _, cause := range Causes() {
 		for _, d := range []verdict.Decision{{}, {Evidence: verdict.Evidence{SparkFails: true}}, {Plan: verdict.Plan{MayBeStopped: true}}} {
 			d.Cause = cause
-			p := planWith(verdict.BelowLogStart)
+			p := planWith(plan.BelowLogStart)
 			p.Causes = []verdict.PlannedCause{{Cause: cause, Decision: &d}}
 			for _, step := range PlanSteps(p) {
 				if strings.Contains(step.Note, "Start ") || strings.Contains(step.Note, "Run it") {

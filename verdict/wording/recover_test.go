@@ -5,26 +5,27 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 func TestMessageFollowsTheKindsOfStepInThePlan(t *testing.T) {
 	const start, wait, command, rewind = "start its consumers.", "not start or restart it", "exporter recover '", "--rewind"
-	rewinds := verdict.StepKinds{Commits: true, Rewinds: true}
+	rewinds := plan.StepKinds{Commits: true, Rewinds: true}
 	for name, c := range map[string]struct {
 		risk           verdict.Risk
-		kinds          verdict.StepKinds
+		kinds          plan.StepKinds
 		hasMembers     bool
 		want, unwanted []string
 	}{
 		"only its own raise":        {risk: verdict.Retention, want: []string{start}, unwanted: []string{command, wait}},
-		"a raise for another topic": {verdict.Retention, verdict.StepKinds{OtherRaises: true}, false, []string{command, start}, []string{wait}},
+		"a raise for another topic": {verdict.Retention, plan.StepKinds{OtherRaises: true}, false, []string{command, start}, []string{wait}},
 		"an offset to move":         {verdict.Retention, movesAnOffset, false, []string{command, wait}, []string{start, stopIfStuck}},
 		"a running group":           {verdict.Losing, movesAnOffset, true, []string{command, wait, stopIfStuck}, nil},
 		"a skip on another topic":   {verdict.Retention, rewinds, false, []string{command, start}, []string{wait, rewind}},
 		"a skip":                    {verdict.Skipped, rewinds, true, []string{"Otherwise, do " + wait, rewind}, []string{start}},
-		"a skip that is too old":    {verdict.Skipped, verdict.StepKinds{}, true, []string{"see the runbook"}, []string{wait, command}},
+		"a skip that is too old":    {verdict.Skipped, plan.StepKinds{}, true, []string{"see the runbook"}, []string{wait, command}},
 		"a skip and an offset to move": {
-			verdict.Skipped, verdict.StepKinds{Commits: true, Rewinds: true, Moves: true}, true, []string{doNotStart + " If it has read", rewind}, nil,
+			verdict.Skipped, plan.StepKinds{Commits: true, Rewinds: true, Moves: true}, true, []string{doNotStart + " If it has read", rewind}, nil,
 		},
 	} {
 		d := lossAfterLowering()
@@ -50,7 +51,7 @@ func TestLongNamesCostNoStep(t *testing.T) {
 			for _, moves := range []bool{false, true} {
 				d := lossAfterLowering()
 				d.Cause, d.Risk, d.Threat.Jump, d.Evidence.HasMembers = cause, risk, &verdict.Jump{}, true
-				d.Plan.InGroup = verdict.StepKinds{Commits: true, Rewinds: true, Moves: moves, OnlyBelowLogStart: moves, OnSidecars: true}
+				d.Plan.InGroup = plan.StepKinds{Commits: true, Rewinds: true, Moves: moves, OnlyBelowLogStart: moves, OnSidecars: true}
 				d.Plan.Retirement, d.Plan.HeldTopic = verdict.NotRetired, longTopic
 				if risk == verdict.OffsetsExpire && !moves {
 					d.Plan.Offsets = verdict.SaveOffsets

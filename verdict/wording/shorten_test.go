@@ -6,12 +6,13 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 var longGroup, longTopic = strings.Repeat("g", 40), strings.Repeat("t", 40)
 
-var movesAnOffset = verdict.StepKinds{Commits: true, Moves: true, OnlyBelowLogStart: true}
+var movesAnOffset = plan.StepKinds{Commits: true, Moves: true, OnlyBelowLogStart: true}
 
 // lossAfterLowering returns the decision for a stopped group with long names, whose retention.bytes was just lowered.
 func lossAfterLowering() *verdict.Decision {
@@ -21,10 +22,10 @@ func lossAfterLowering() *verdict.Decision {
 		Evidence: verdict.Evidence{NoProgressSince: model.Known[model.Instant](1)},
 		Threat: verdict.Threat{
 			Lost: &verdict.LostRecords{Offsets: 1_234_567}, Deletion: &verdict.Deletion{},
-			Lowered: []verdict.Lowering{{Key: topicconfig.RetentionBytes, From: size}},
+			Lowered: []plan.Lowering{{Key: topicconfig.RetentionBytes, From: size}},
 		},
 		Plan: verdict.Plan{
-			Raise: &verdict.Raise{
+			Raise: &plan.Raise{
 				Change: topicconfig.Change{Topic: longTopic, Set: []topicconfig.Entry{topicconfig.RetentionBytes.Entry(size)}},
 				Limits: topicconfig.Limits{Size: size}, ExtraDisk: size,
 			},
@@ -56,7 +57,7 @@ func TestShortenedLossOfAJobKeepsTheWarningAboutItsCheckpoint(t *testing.T) {
 
 func TestShortenedSkipStillSaysWhatItIsAbout(t *testing.T) {
 	d := lossAfterLowering()
-	d.Risk, d.Threat.Jump, d.Plan.InGroup = verdict.Skipped, &verdict.Jump{Skipped: 5000, Readable: 5000}, verdict.StepKinds{Commits: true, Rewinds: true}
+	d.Risk, d.Threat.Jump, d.Plan.InGroup = verdict.Skipped, &verdict.Jump{Skipped: 5000, Readable: 5000}, plan.StepKinds{Commits: true, Rewinds: true}
 	for length := 1; length < MaxMessage; length += 10 {
 		d.Plan.Group = strings.Repeat("g", length)
 		wantInMessage(t, d, "If it has read its backlog,", "silence this alert.")
@@ -70,7 +71,7 @@ func TestShortenedSkipStillSaysWhatItIsAbout(t *testing.T) {
 func TestAdviceSaysWhenItIsNoLongerRight(t *testing.T) {
 	d := lossAfterLowering()
 	d.Alert, d.Risk, d.Threat.Lost = verdict.LossPredicted, verdict.Retention, nil
-	d.Plan.InGroup = verdict.StepKinds{}
+	d.Plan.InGroup = plan.StepKinds{}
 	wantInMessage(t, d, "If the deadline has passed, use the steps on its status page. Otherwise, start its consumers.", "unless it is already higher.")
 }
 
@@ -80,7 +81,7 @@ func TestShortenedWarningAboutAnExpiryKeepsItsAnswers(t *testing.T) {
 		d.Alert, d.Risk, d.Cause, d.Paging = verdict.LossPredicted, verdict.OffsetsExpire, cause, verdict.PageFollows
 		d.Threat = verdict.Threat{Deletion: &verdict.Deletion{}}
 		d.Plan.Raise.Limits = topicconfig.Limits{Age: 21 * 24 * 60 * minute}
-		d.Plan.Offsets, d.Plan.InGroup, d.Plan.MayRunWeekly = verdict.SaveOffsets, verdict.StepKinds{OtherRaises: true}, true
+		d.Plan.Offsets, d.Plan.InGroup, d.Plan.MayRunWeekly = verdict.SaveOffsets, plan.StepKinds{OtherRaises: true}, true
 		wantInMessage(t, d, "A page will follow.", "If it runs weekly", "If it is retired", saveOnPage, followPlan)
 	}
 }

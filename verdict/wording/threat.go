@@ -4,6 +4,7 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 const (
@@ -210,7 +211,7 @@ func protectionText(t *verdict.Threat) string {
 	return "It is protected until " + Timestamp(until) + " by a raised retention."
 }
 
-func loweredText(lowered []verdict.Lowering) (text string) {
+func loweredText(lowered []plan.Lowering) (text string) {
 	for _, l := range lowered {
 		text = sentences(text, string(l.Key)+" was lowered from "+l.Key.Format(l.From)+" at "+minuteOf(l.At)+".")
 	}

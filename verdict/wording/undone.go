@@ -3,6 +3,7 @@ package wording
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // UndoneText says that the raises of some topics were undone, the last of them at some time, and what to do about it.
@@ -15,7 +16,7 @@ func undoneText(subject string, at model.Instant) string {
 }
 
 // undoneInMessage returns the sentence for a raise that repeats one which was undone, and otherwise "". raise may be nil.
-func undoneInMessage(raise *verdict.Raise) string {
+func undoneInMessage(raise *plan.Raise) string {
 	if raise == nil || raise.UndoneAt == 0 {
 		return ""
 	}

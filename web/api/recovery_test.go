@@ -11,7 +11,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/exportertest"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 func TestRecoveryHasThePlanAndItsPoll(t *testing.T) {
@@ -20,13 +20,13 @@ func TestRecoveryHasThePlanAndItsPoll(t *testing.T) {
 		if body.ClusterID == "" || body.Answer().Interval != 30*time.Second || body.Stale || body.Polled != body.Now {
 			t.Errorf("the poll is described wrongly: %+v", body)
 		}
-		plan := body.Plan()
-		commits, _ := plan.Commits(verdict.Choice{Rewind: true})
-		if len(commits) != 2 || commits[0].To != 10 || len(plan.Raises) != 1 {
-			t.Fatalf("%+v", plan)
+		groupPlan := body.Plan()
+		commits, _ := groupPlan.Commits(plan.Choice{Rewind: true})
+		if len(commits) != 2 || commits[0].To != 10 || len(groupPlan.Raises) != 1 {
+			t.Fatalf("%+v", groupPlan)
 		}
 		advised := getJSON[answers.Check](r, "/api/v1/check?group=skipped").Verdicts[0].Steps[0].Command
-		if planned := plan.Raises[0].Change.Shell(); planned != advised {
+		if planned := groupPlan.Raises[0].Change.Shell(); planned != advised {
 			t.Errorf("the plan has %s, and the message %s", planned, advised)
 		}
 	})

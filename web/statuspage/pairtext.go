@@ -47,7 +47,7 @@ func (s scene) pairText(f forecast.Pair, topic *row) pairText {
 		RowURL: listURL(byName(f.Key.Group, f.Key.Topic)),
 		Note:   advice.NoteOn(f), Rule: ruleText(f), Why: explain(f, s.Report.At),
 		Lag: orUnknown(advice.Unread(f), human.Int), Used: amounts.usedText(), AwaitsDeletion: amounts.awaitsDeletion(),
-		Behind: ageOf(amounts.lag), ExpiryUnknown: !f.Expiry.At.IsKnown() && f.Standing.GroupState == "Empty",
+		Behind: ageOf(amounts.lag), ExpiryUnknown: !f.Expiry.At.IsKnown() && f.Standing.GroupState == model.EmptyState,
 	}
 	if s.extensions[f.Key.Topic] != nil {
 		t.OriginalUsed = orUnknown(s.original(f).Backlog.Used, percentText)

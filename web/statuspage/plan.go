@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/query/historytext"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -50,15 +51,15 @@ const outputTopicsNote = "If the job writes records with the timestamps of its i
 
 // planOf returns the steps for a group on all its topics, or nil if it needs none or is not watched.
 func (s scene) planOf(group string, summary line) *planText {
-	plan, err := s.GroupPlan(group)
+	groupPlan, err := s.GroupPlan(group)
 	if err != nil {
 		return nil // The page says why it does not know the group.
 	}
-	text := &planText{Summary: summary, Cautions: wording.PlanCautions(plan), LossesURL: historytext.RangesPath(group)}
-	answer := plan.Start(verdict.Choice{}).Answer
+	text := &planText{Summary: summary, Cautions: wording.PlanCautions(groupPlan), LossesURL: historytext.RangesPath(group)}
+	answer := groupPlan.Start(plan.Choice{}).Answer
 	var options []string
-	for i, step := range wording.PlanSteps(plan) {
-		if step.Kind == wording.StepStart && answer == verdict.StartWait { // As a late step it could be below the first screen.
+	for i, step := range wording.PlanSteps(groupPlan) {
+		if step.Kind == wording.StepStart && answer == plan.StartWait { // As a late step it could be below the first screen.
 			text.Cautions = slices.Insert(text.Cautions, 0, step.Note)
 			continue
 		}
@@ -73,14 +74,14 @@ func (s scene) planOf(group string, summary line) *planText {
 			Kind: step.Kind, Note: step.Note, Block: commandBlock{"step-" + id, step.Commands}, Change: patchesOf(id, step.Strimzi),
 		})
 	}
-	needsNothing := len(text.Steps) == 1 && plan.HasMembers && answer == verdict.StartSafe
+	needsNothing := len(text.Steps) == 1 && groupPlan.HasMembers && answer == plan.StartSafe
 	if needsNothing {
 		return nil
 	}
-	if text.RecoverSteps > 0 || plan.HasGap(verdict.TopicsExcluded) {
+	if text.RecoverSteps > 0 || groupPlan.HasGap(plan.TopicsExcluded) {
 		text.Recover = wording.RecoverCommand(group, s.Address, options...).Line(wording.NoLogin)
 	}
-	if len(plan.Raises) > 0 || s.hasExtendedTopic(plan) {
+	if len(groupPlan.Raises) > 0 || s.hasExtendedTopic(groupPlan) {
 		text.Steps[0].Remark = outputTopicsNote
 	}
 	return text

@@ -178,7 +178,7 @@ func (gs *Groups) add(name string, g *group) {
 func (gs *Groups) addExpired(name string, expiredAt model.Instant) {
 	saved := gs.saved[name]
 	gs.add(name, &group{
-		listed:        model.Group{Name: name, State: "Empty"},
+		listed:        model.Group{Name: name, State: model.EmptyState},
 		lastMembersAt: unknownIfZero(saved.Busy),
 		createdAt:     saved.Began,
 		isNew:         saved.New,
@@ -213,7 +213,7 @@ func (gs *Groups) observeUnlisted(s *model.Snapshot, poll model.Millis, commits 
 		g.listed.Name = name
 		if gs.mayHaveExpired(g, lastCommits[name], s.At) {
 			g.expiredAt = s.At
-			g.listed.State = "Empty"
+			g.listed.State = model.EmptyState
 		} else {
 			g.deletedAt = s.At
 		}
@@ -275,7 +275,7 @@ func (gs *Groups) mayHaveExpired(g *group, commits []Commit, now model.Instant) 
 // expiresIfEmpty returns the earliest expiry of a group's offsets, on the assumption that it has no members left.
 func (gs *Groups) expiresIfEmpty(g *group, commits []Commit) model.Maybe[model.Instant] {
 	empty := g.listed
-	empty.State = "Empty"
+	empty.State = model.EmptyState
 	return gs.policy.expires(&empty, g.lastMembersAt, commits)
 }
 
@@ -335,7 +335,7 @@ func (gs *Groups) DeletedAt(at model.Instant) map[string]bool {
 func (gs *Groups) MarkRemovedByCoordinator(name string) {
 	g := gs.all[name]
 	g.expiredAt, g.deletedAt = g.deletedAt, 0
-	g.listed.State, g.listed.Offsets = "Empty", nil
+	g.listed.State, g.listed.Offsets = model.EmptyState, nil
 }
 
 // GoneSince returns when a group expired, if that was so long ago that it is no longer reported.

@@ -90,7 +90,7 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 	}
 	// An offset source outside Kafka may show that its consumer had stopped before the first poll.
 	q.backdate(poll)
-	if poll.Group.State == "Empty" {
+	if poll.Group.State == model.EmptyState {
 		q.consumer.ObserveEmptyGroup()
 	}
 	for i := range losses {

@@ -49,7 +49,7 @@ var mutants = []missingCheck{
 	{7, "an old poll counts as current", []edit{replace("decide.go", "<= max(3*in.Interval, minPollAge)", "<= 1000*minPollAge")}},
 	{7, "an old decision is sent", []edit{replace("controller.go", "case timeLeft <= 0:", "case false:")}},
 	{7, "unknown disk space counts as enough", []edit{replace("raise.go", `r.disks.whyNoBudget(r.topic); why != ""`, "r.disks.whyNoBudget(r.topic); false")}},
-	{8, "the verdict judges by the raised retention", []edit{replace("../verdict/extension.go", "return &e.Original.Pairs[i]", "return f")}},
+	{8, "the verdict judges by the raised retention", []edit{replace("../verdict/plan/protect.go", "return &e.Original.Pairs[i]", "return f")}},
 	{8, "every rule is quiet", []edit{replace("report.go", "rule != nil && !rule.Page", "rule != nil")}},
 	{8, "the message has no end", []edit{replace("report.go", "Until: model.Known(until), ", "")}},
 	{9, "a dry run acts", []edit{replace("controller.go", ":= !c.Policy.DryRun && c.journal", ":= c.journal")}},

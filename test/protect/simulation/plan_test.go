@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 func TestPlanHasATopicWithoutAnyCommit(t *testing.T) {
@@ -18,9 +18,9 @@ func TestPlanHasATopicWithoutAnyCommit(t *testing.T) {
 	s.Until(20 * second)
 	s.Produce(refunds.Partitions[0], 50)
 	s.Until(40 * second)
-	plan, err := s.lastShown().plan("billing")
-	setsRefunds := slices.ContainsFunc(plan.Offsets, func(o verdict.PlannedOffset) bool {
-		return o.Topic == "refunds" && o.Reason == verdict.NoCommitYet && o.Target == 0
+	groupPlan, err := s.lastShown().plan("billing")
+	setsRefunds := slices.ContainsFunc(groupPlan.Offsets, func(o plan.PlannedOffset) bool {
+		return o.Topic == "refunds" && o.Reason == plan.NoCommitYet && o.Target == 0
 	})
-	s.expect(err == nil && setsRefunds && plan.Start(verdict.Choice{}).Answer == verdict.StartWait, "the plan is %+v, with the error %v", plan, err)
+	s.expect(err == nil && setsRefunds && groupPlan.Start(plan.Choice{}).Answer == plan.StartWait, "the plan is %+v, with the error %v", groupPlan, err)
 }

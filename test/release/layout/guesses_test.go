@@ -16,9 +16,18 @@ func TestAdviceAndProtectAskOnlyUnreadWhoIsRetired(t *testing.T) {
 		"Retired", "StatusAbandoned", "StatusLeft", "KeptUp", "IfStartedAgain", "IsReader", "IsOfVisitor", "UseOf", "UsedFor",
 		"SeemsAbandoned", "OnlyVisited", "WasReplaced", "HasLeft",
 	}
+	forbidSelectors(t, guesses, "advice", "protect")
+}
+
+func TestAPlanAsksOnlyUnreadWhatAGroupNeeds(t *testing.T) {
+	forbidSelectors(t, []string{"Status", "IfStartedAgain", "IsReader"}, "verdict/plan")
+}
+
+// forbidSelectors fails for each use of one of some names, or of Unconsumed.Replaced, in the packages within roots.
+func forbidSelectors(t *testing.T, guesses []string, roots ...string) {
 	files := 0
 	for pkg := range productImports(t) {
-		if !within(pkg, "advice", "protect") {
+		if !within(pkg, roots...) {
 			continue
 		}
 		paths, _ := filepath.Glob(filepath.Join("../../..", pkg, "*.go"))

@@ -1,13 +1,13 @@
-package verdict
+package plan
 
 import (
 	"cmp"
 	"math"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/unread"
 )
@@ -39,14 +39,14 @@ func (b backlog) largest(other backlog) backlog {
 
 // backlogOf returns what a group has to read from a planned offset on. skips are those to which it can be rewound. Each age follows
 // from the deadline that it causes, so that a raise which covers the age also postpones that deadline.
-func backlogOf(f *forecast.Pair, o PlannedOffset, skips lossList, now model.Instant) (b backlog) {
+func backlogOf(f *forecast.Pair, o PlannedOffset, skips losses.OfGroup, now model.Instant) (b backlog) {
 	retention, hasAgeLimit := f.Log.RetentionMs.Get()
 	addDeadline := func(byAge model.Maybe[model.Instant]) {
 		if at := byAge.Or(model.Forever); hasAgeLimit && at != model.Forever {
 			b.age = max(b.age, retention-at.Sub(now))
 		}
 	}
-	if mayHaveLag(f) && f.IfStopped.Rule != model.Known(logs.BySize) {
+	if f.MayHaveLag() && f.IfStopped.Rule != model.Known(logs.BySize) {
 		addDeadline(f.IfStopped.ByAge)
 	}
 	if o.Reason == NoCommitYet && !f.Log.RetentionBytes.IsKnown() {
@@ -66,25 +66,25 @@ func backlogOf(f *forecast.Pair, o PlannedOffset, skips lossList, now model.Inst
 }
 
 // topicNeeds returns how much retention each topic in demand needs. A topic is missing if the report has none of its pairs.
-func (e *evaluation) topicNeeds(wanted demands) map[string]topicNeed {
+func (p *Planner) topicNeeds(wanted Demands) map[string]topicNeed {
 	needs := map[string]topicNeed{}
 	var pairs []forecast.Pair
-	for reader := range e.report.Readers() {
+	for reader := range p.report.Readers() {
 		demand, isWanted := wanted[reader.Key.Topic]
 		if !isWanted {
 			continue
 		}
-		pairs = e.report.AppendPairs(pairs[:0], reader.From, reader.To)
+		pairs = p.report.AppendPairs(pairs[:0], reader.From, reader.To)
 		need, seen := needs[reader.Key.Topic]
 		if !seen {
 			first := &pairs[0]
-			need.limits = limitsOf(first)
+			need.limits = LimitsOf(first)
 			need.ageUsed = float64(demand.backlog.age) / float64(max(1, need.limits.Age))
 			need.sizeUsed = float64(demand.backlog.size) / float64(max(1, first.Log.RetentionBytes.Or(math.MaxInt64)))
 		}
-		requirement := e.readers.Of(e.snapshot, reader.Key.Group, reader.Key.Topic)
+		requirement := p.in.Readers.Of(p.snapshot, reader.Key.Group, reader.Key.Topic)
 		for i := range pairs {
-			e.addNeed(&need, &pairs[i], requirement)
+			p.addNeed(&need, &pairs[i], requirement)
 		}
 		needs[reader.Key.Topic] = need
 	}
@@ -92,16 +92,16 @@ func (e *evaluation) topicNeeds(wanted demands) map[string]topicNeed {
 }
 
 // addNeed makes the need of a topic cover one more pair.
-func (e *evaluation) addNeed(need *topicNeed, f *forecast.Pair, requirement unread.Requirement) {
-	need.limits = need.limits.Shortest(limitsOf(f))
+func (p *Planner) addNeed(need *topicNeed, f *forecast.Pair, requirement unread.Requirement) {
+	need.limits = need.limits.Shortest(LimitsOf(f))
 	need.byteRate = max(need.byteRate, estimatedByteRate(f))
 	logAge, logSize := sharesOfLog(f)
 	need.logAge, need.logSize = max(need.logAge, logAge), max(need.logSize, logSize)
-	if requirement.MustRead(f.Status.Expected()) {
-		age, size := sharesUsed(f, e.now)
-		scale := e.headroomScale(f)
+	if requirement.MustReadPair(f) {
+		age, size := sharesUsed(f, p.now)
+		scale := p.in.Headroom(f)
 		need.ageUsed, need.sizeUsed = max(need.ageUsed, scale*age), max(need.sizeUsed, scale*size)
-		need.surgeGrowth = max(need.surgeGrowth, e.surgeGrowth(f))
+		need.surgeGrowth = max(need.surgeGrowth, p.surgeGrowth(f))
 	}
 }
 
@@ -109,7 +109,7 @@ func (e *evaluation) addNeed(need *topicNeed, f *forecast.Pair, requirement unre
 func sharesUsed(f *forecast.Pair, now model.Instant) (age, size float64) {
 	used := f.Backlog.Used.Or(0) // Used is the larger of both.
 	retentionMs := float64(max(1, f.Log.RetentionMs.Or(math.MaxInt64)))
-	size, sizeKnown := shareOfSizeLimit(f, f.BytesOfLimit())
+	size, sizeKnown := f.ShareOfSizeLimit(f.BytesOfLimit())
 	if !sizeKnown {
 		size = used
 	}
@@ -129,7 +129,7 @@ func sharesOfLog(f *forecast.Pair) (age, size float64) {
 	if lifetime := f.Log.Lifetime.Or(retentionMs); lifetime < retentionMs {
 		return float64(lifetime) / float64(retentionMs), 1
 	}
-	if size, known := shareOfSizeLimit(f, sizeOfLog(f)); known {
+	if size, known := f.ShareOfSizeLimit(sizeOfLog(f)); known {
 		return 1, min(1, size)
 	}
 	return 1, 1
@@ -146,28 +146,18 @@ func estimatedByteRate(f *forecast.Pair) float64 {
 	return f.Log.EstimatedBytes(f.Log.ProduceRate.Or(0)).Or(0)
 }
 
-// headroomScale returns how many times the usual raise it takes to end the warning of a group that is set to warn at a
-// lower share of the retention than the default.
-func (e *evaluation) headroomScale(f *forecast.Pair) float64 {
-	lowest := e.settings.LowestUsed()
-	if mayWarnEarlier := lowest < threshold.WarnUsed && f.Backlog.Used.Or(0) > usedMargin*lowest; !mayWarnEarlier {
-		return 1
-	}
-	return max(1, threshold.WarnUsed/e.settings.For(f.Key.Group, f.Key.Topic).Used)
-}
-
 // surgeGrowth returns how many bytes a surge adds to a pair's backlog each second, or 0 without a surge.
-func (e *evaluation) surgeGrowth(f *forecast.Pair) float64 {
-	outlook, _ := e.report.Outlook(f.Key.PartitionKey)
+func (p *Planner) surgeGrowth(f *forecast.Pair) float64 {
+	outlook, _ := p.report.Outlook(f.Key.PartitionKey)
 	surge, surges := outlook.Surge.Get()
 	if !surges {
 		return 0
 	}
-	r, _ := ratesOf([]*forecast.Pair{f})
-	if r.Read >= r.Written {
+	read, written := f.RecentRates()
+	if read >= written {
 		return 0
 	}
-	return surge.ByteRate.Or(estimatedByteRate(f)) * (1 - r.Read/r.Written)
+	return surge.ByteRate.Or(estimatedByteRate(f)) * (1 - read/written)
 }
 
 // withLogForSmallLag returns n, with the shares of the whole log in place of those of a small lag. Such a lag does not show
@@ -237,8 +227,7 @@ func (n topicNeed) raisedLimits() (raised topicconfig.Limits) {
 		return raised
 	}
 	limit := float64(max(1, n.limits.Size))
-	// The margin lets the value stay while the measured rate varies.
-	forSurge := 1 + (1+rateTolerance)*n.surgeBytes()/limit
+	forSurge := 1 + (1+surgeMargin)*n.surgeBytes()/limit
 	// A whole multiple of the present limit does not follow the size of the log.
 	multiple := math.Ceil(max(topicconfig.LagFactor*max(1, size), forSurge, n.limitFor(topicconfig.RetentionBytes, raiseReserve)/limit))
 	raised.Size = topicconfig.RoundSize(model.Saturate[model.Bytes](multiple * limit))

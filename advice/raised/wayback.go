@@ -12,8 +12,8 @@ import (
 
 // This file works out the limits that a rollback would restore.
 
-// plan describes how to return a topic's raised retention to its old value.
-type plan struct {
+// wayBack describes how to return a topic's raised retention to its old value.
+type wayBack struct {
 	limits  topicconfig.Limits  // limits are the topic's retention limits after the rollback.
 	command topicconfig.Command // command carries out the rollback.
 	notes   []string            // notes are sentences that the operator must read before the rollback.
@@ -23,9 +23,9 @@ type plan struct {
 	fallenDefault string
 }
 
-// plan works out how to return each raised limit to its old setting. An old override is set again. If the old value was
+// wayBack works out how to return each raised limit to its old setting. An old override is set again. If the old value was
 // inherited, the override is deleted instead, and the limit becomes the brokers' present default.
-func (r *record) plan(topic model.Topic, ranges [numLimits]settingRange, brokerDefaults func() defaults) (p plan) {
+func (r *record) wayBack(topic model.Topic, ranges [numLimits]settingRange, brokerDefaults func() defaults) (p wayBack) {
 	change := topicconfig.Change{Topic: r.Topic}
 	for i, k := range topicconfig.Keys() {
 		l := r.Limits[i]
@@ -61,7 +61,7 @@ func (r *record) plan(topic model.Topic, ranges [numLimits]settingRange, brokerD
 
 // settlingTime returns how long the rollback must look safe before it is reported as safe: a fraction of the restored
 // retention.ms, within fixed bounds. interval is the time between two polls.
-func (p plan) settlingTime(interval model.Millis) model.Millis {
+func (p wayBack) settlingTime(interval model.Millis) model.Millis {
 	wait := longestSettle
 	if p.limits.Age >= 0 {
 		wait = min(wait, p.limits.Age/settleDivisor)
@@ -89,7 +89,7 @@ func (r *record) rememberedLimits() (limits [numLimits]Limit) {
 }
 
 // whatIfCommand returns the command that judges a rollback by all groups and partitions.
-func (r *record) whatIfCommand(p plan, s *model.Snapshot) string {
+func (r *record) whatIfCommand(p wayBack, s *model.Snapshot) string {
 	words := []string{`kafka-retention-exporter whatif --kafka.brokers="$BOOTSTRAP"`}
 	if s.Secured {
 		words = append(words, wording.LoginOption)

@@ -1,4 +1,4 @@
-package verdict
+package plan
 
 // This file gives the one answer to whether a group's consumers can be started. The status page, the API and a dry run of
 // recover ask it of a poll's plan. recover --execute asks it of that plan with the values that it has read from Kafka.
@@ -33,7 +33,7 @@ type Start struct {
 }
 
 // Start returns whether the group's consumers can be started now.
-func (p *GroupPlan) Start(c Choice) Start {
+func (p *Plan) Start(c Choice) Start {
 	start := Start{Answer: StartSafe, Until: p.Expiry, UntilRaised: p.Expiry}
 	usesEarliest := map[string]bool{}
 	for _, t := range p.Topics {
@@ -71,7 +71,7 @@ func (c Choice) closes(g Gap) bool {
 }
 
 // skipsOnStart reports whether a consumer with auto.offset.reset=latest would skip records on the partition of an offset.
-func (p *GroupPlan) skipsOnStart(o PlannedOffset) bool {
+func (p *Plan) skipsOnStart(o PlannedOffset) bool {
 	switch p.Kind {
 	case model.KindShare:
 		return false // A share group resumes at the log start by itself.

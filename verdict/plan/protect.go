@@ -1,4 +1,4 @@
-package verdict
+package plan
 
 import (
 	"cmp"
@@ -39,10 +39,10 @@ type Cover struct {
 	Restored []int32
 }
 
-// original returns the forecast for the same group and partition under the retention before protect raised it.
+// OriginalOf returns the forecast for the same group and partition under the retention before protect raised it.
 // So that no real loss is hidden, it returns f if the group is below the log start, or if the two forecasts
 // disagree on when records were last lost.
-func (e Extension) original(f *forecast.Pair) *forecast.Pair {
+func (e Extension) OriginalOf(f *forecast.Pair) *forecast.Pair {
 	if e.Original == nil || f.State == model.Known(forecast.Lost) {
 		return f
 	}
@@ -53,16 +53,4 @@ func (e Extension) original(f *forecast.Pair) *forecast.Pair {
 		return &e.Original.Pairs[i]
 	}
 	return f
-}
-
-// protectedDeadline returns the deadline of c, allowing for a retention that protect has raised. c.deadline assumes the
-// original retention, but a deletion comes no earlier than the end of the group's protection.
-func (s *situation) protectedDeadline(c *condition) model.Maybe[model.Instant] {
-	until, protected := s.protection.Until.Get()
-	deadline, known := c.deadline.Get()
-	raisePostponesIt := c.risk == Retention || c.risk == RetentionUsed || c.risk == OffsetsExpired
-	if protected && known && raisePostponesIt {
-		return model.Known(max(deadline, until))
-	}
-	return c.deadline
 }

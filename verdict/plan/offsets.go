@@ -1,4 +1,4 @@
-package verdict
+package plan
 
 // This file chooses the offset from which a group must resume on one partition.
 
@@ -9,18 +9,18 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // offsetOf returns where a group must resume on the partition of f, without a rewind. The Reason is empty if the group has no
-// offset there and needs none. isLosing is set if an alert says that the group is below a log start of the topic: a page may
-// have stayed for an offset that looks harmless by itself.
-func (e *evaluation) offsetOf(f *forecast.Pair, isLosing bool) PlannedOffset {
+// offset there and needs none. isLosing is as in [Asked].
+func (p *Planner) offsetOf(f *forecast.Pair, isLosing bool) PlannedOffset {
 	start := f.Log.Start.Or(0)
 	o := PlannedOffset{PartitionKey: f.Key.PartitionKey, Committed: f.Position.Committed(), LogStart: start, LogEnd: f.Log.End.Or(0)}
 	o.Target = max(start, f.Position.Committed().Or(0))
 	switch {
 	case f.Position.Kind == forecast.AssumedExpired, f.HasUncommittedBacklog():
-		return e.firstOffsetOf(f)
+		return p.firstOffsetOf(f)
 	case f.Position.HasExpired():
 		o.Reason, o.Target = OffsetExpired, max(start, f.Position.Offset)
 	case !f.Position.IsCommitted():
@@ -28,7 +28,7 @@ func (e *evaluation) offsetOf(f *forecast.Pair, isLosing bool) PlannedOffset {
 		o.Reason, o.Target = OffsetOvershot, max(start, f.Position.BeforeOvershoot.Or(0))
 	case f.State == model.Known(forecast.Lost), f.HasStoppedOutOfRange(), isLosing && f.IsOutOfRange():
 		o.Reason = BelowLogStart
-	case e.isDueToExpire(f):
+	case p.isDueToExpire(f):
 		o.Reason = DueToExpire
 	default:
 		o.Reason = OffsetKept
@@ -37,14 +37,14 @@ func (e *evaluation) offsetOf(f *forecast.Pair, isLosing bool) PlannedOffset {
 }
 
 // firstOffsetOf returns the first unread offset on a partition where the group has never committed.
-func (e *evaluation) firstOffsetOf(f *forecast.Pair) PlannedOffset {
+func (p *Planner) firstOffsetOf(f *forecast.Pair) PlannedOffset {
 	start, end := f.Log.Start.Or(0), f.Log.End.Or(0)
 	first := min(end-f.Unconsumed.Offsets.Or(0), f.Position.FirstUnread.Or(end))
 	if f.Position.HasExpired() {
 		first = min(first, f.Position.Offset)
 	}
 	first = max(start, first)
-	reset := e.settings.AutoOffsetReset(f.Key.Group, f.Key.Topic)
+	reset := p.in.Readers.Settings.AutoOffsetReset(f.Key.Group, f.Key.Topic)
 	if reset == Earliest {
 		first = start
 	}
@@ -54,21 +54,21 @@ func (e *evaluation) firstOffsetOf(f *forecast.Pair) PlannedOffset {
 	}
 }
 
-// usesEarliest reports whether an override says that a group has auto.offset.reset=earliest on a topic.
-func (e *evaluation) usesEarliest(group, topic string) bool {
-	return e.settings.AutoOffsetReset(group, topic) == Earliest
+// UsesEarliest reports whether an override says that a group has auto.offset.reset=earliest on a topic.
+func (p *Planner) UsesEarliest(group, topic string) bool {
+	return p.in.Readers.Settings.AutoOffsetReset(group, topic) == Earliest
 }
 
-// isDueToExpire reports whether an offset may expire within planHorizon, and a new commit would prevent that.
-func (e *evaluation) isDueToExpire(f *forecast.Pair) bool {
-	group := e.snapshot.Groups[f.Key.Group]
+// isDueToExpire reports whether an offset may expire within Horizon, and a new commit would prevent that.
+func (p *Planner) isDueToExpire(f *forecast.Pair) bool {
+	group := p.snapshot.Groups[f.Key.Group]
 	usesKIP848 := group.Kind == model.KindConsumer || group.Kind == model.KindStreams
-	return usesKIP848 && !group.HasMembers() && expiryOf(f).Or(e.now) <= e.now.Add(planHorizon)
+	return usesKIP848 && !group.HasMembers() && expiryOf(f).Or(p.now) <= p.now.Add(Horizon)
 }
 
 // afterSkips returns o as the skips on its partition have left it. A sample between two polls shows a skip before a poll has read
 // the commit that made it. And a group that has no offset any longer was still past its skips.
-func (o PlannedOffset) afterSkips(skips lossList, now model.Instant) PlannedOffset {
+func (o PlannedOffset) afterSkips(skips losses.OfGroup, now model.Instant) PlannedOffset {
 	for _, skip := range skips {
 		end := skip.JumpEnd()
 		switch {
@@ -84,7 +84,7 @@ func (o PlannedOffset) afterSkips(skips lossList, now model.Instant) PlannedOffs
 }
 
 // withRewind returns o with the rewind to the first offset that the group has skipped on its partition, if that is before its target.
-func (o PlannedOffset) withRewind(skips lossList, now model.Instant) PlannedOffset {
+func (o PlannedOffset) withRewind(skips losses.OfGroup, now model.Instant) PlannedOffset {
 	if len(skips) == 0 {
 		return o
 	}
@@ -108,38 +108,20 @@ func (o PlannedOffset) withRewind(skips lossList, now model.Instant) PlannedOffs
 	return o
 }
 
-// startWouldSkip reports whether a consumer of the group would apply auto.offset.reset on a partition that it must read. It looks
-// at all topics, because a group starts on all of them at once. The verdicts of a group follow each other, so it remembers only
-// the answer for the last group.
-func (e *evaluation) startWouldSkip(group string) bool {
-	if e.lastStart.group != model.Known(group) {
-		wouldSkip := slices.ContainsFunc(verdictsOf(e.verdicts, group), e.mustMoveOn) || len(slices.Collect(e.rememberedToMove(group))) > 0
-		e.lastStart = groupStart{model.Known(group), wouldSkip}
-	}
-	return e.lastStart.wouldSkip
-}
-
-// groupStart is an answer of startWouldSkip.
-type groupStart struct {
-	group     model.Maybe[string]
-	wouldSkip bool
-}
-
-// mustMoveOn reports whether the operator must move an offset on the topic of a verdict, which need not be judged yet.
-func (e *evaluation) mustMoveOn(v Verdict) bool {
-	pairs := e.pairsOf(&v)
+// MustMoveOn reports whether the operator must move one of some offsets before the group starts. pairs are those on one topic.
+func (p *Planner) MustMoveOn(pairs []forecast.Pair, requirement unread.Requirement) bool {
 	for i := range pairs {
-		if f, isCovered := asPlanned(&pairs[i], v.Requirement); isCovered && e.mustMove(f, false) {
+		if f := requirement.Resume(&pairs[i]); isCovered(f) && p.MustMove(f.Pair, false) {
 			return true
 		}
 	}
 	return false
 }
 
-// mustMove reports whether the operator must move the offset of a pair before the group starts. isLosing is as for offsetOf.
-func (e *evaluation) mustMove(f *forecast.Pair, isLosing bool) bool {
-	reason := e.offsetOf(f, isLosing).Reason
-	return reason.Moves() && canReset(f) && !e.protectRestores(f.Key, reason)
+// MustMove reports whether the operator must move the offset of a pair before the group starts. isLosing is as in [Asked].
+func (p *Planner) MustMove(f *forecast.Pair, isLosing bool) bool {
+	reason := p.offsetOf(f, isLosing).Reason
+	return reason.Moves() && canReset(f) && !p.protectRestores(f.Key, reason)
 }
 
 // canReset reports whether a commit can set the group's offset. It cannot for offsets that are stored outside Kafka, nor for

@@ -1,4 +1,4 @@
-package verdict
+package plan
 
 import (
 	"cmp"
@@ -39,47 +39,19 @@ type Lowering struct {
 	At   model.Instant
 }
 
-// SuggestedLimits returns the retention limits that a decision suggests, with 0 for a limit that stays.
-func (d *Decision) SuggestedLimits() topicconfig.Limits {
-	switch {
-	case d.Saved != nil:
-		return d.Saved.Raise
-	case d.Plan.Raise != nil:
-		return d.Plan.Raise.Limits
-	}
-	return topicconfig.Limits{}
-}
-
-// SuggestedLimits returns, for each topic with an alert that a higher retention would postpone, the highest limits that
-// the commands in its alerts set. A limit that no command sets is 0.
-func SuggestedLimits(verdicts []Verdict) map[string]topicconfig.Limits {
-	byTopic := map[string]topicconfig.Limits{}
-	for i := range verdicts {
-		v := &verdicts[i]
-		for j := range v.Alerts {
-			a := &v.Alerts[j]
-			limits := a.Decision.SuggestedLimits()
-			if a.concernsRetention() || limits != (topicconfig.Limits{}) {
-				byTopic[v.Topic] = limits.Longest(byTopic[v.Topic])
-			}
-		}
-	}
-	return byTopic
-}
-
 // demand is what the plans of all groups ask of one topic.
 type demand struct {
-	need    raiseNeed
+	need    RaiseNeed
 	backlog backlog
 }
 
-// demands has a demand for each topic that is to be raised.
-type demands map[string]demand
+// Demands has a demand for each topic that is to be raised.
+type Demands map[string]demand
 
-func (all demands) add(t *topicSurvey, need raiseNeed) {
-	if need > leftToProtect {
-		d := all[t.verdict.Topic]
-		all[t.verdict.Topic] = demand{max(d.need, need), d.backlog.largest(t.backlog)}
+func (all Demands) add(t *topicSurvey, need RaiseNeed) {
+	if need > LeftToProtect {
+		d := all[t.Topic]
+		all[t.Topic] = demand{max(d.need, need), d.backlog.largest(t.backlog)}
 	}
 }
 
@@ -95,44 +67,44 @@ type proposal struct {
 	extra  model.Bytes // extra is how much more the topic keeps under limits.
 }
 
-// raisesFor returns one raise for each topic in demand, so that the command for one group does not undo that for another. A topic is
+// Raises returns one raise for each topic in demand, so that the command for one group does not undo that for another. A topic is
 // missing if it has no limit, or no raise fits. given has the raises that already take some of the disks. The values of previous, the
 // raises of the last report, are repeated while they are close, so that the messages do not change.
-func (e *evaluation) raisesFor(wanted demands, given, previous map[string]*Raise) map[string]*Raise {
+func (p *Planner) Raises(wanted Demands, given, previous map[string]*Raise) map[string]*Raise {
 	if len(wanted) == 0 {
 		return nil
 	}
-	budget := disks.NewBudget(e.snapshot)
-	e.reserveForEarlierRaises(budget, wanted, given)
+	budget := disks.NewBudget(p.snapshot)
+	p.reserveForEarlierRaises(budget, wanted, given)
 	var proposals []*proposal
-	for topic, need := range e.topicNeeds(wanted) {
-		p := &proposal{topic: topic, need: need, logs: budget.Topic(e.snapshot, e.report, topic, need.limits), previous: previous[topic]}
-		if p.previous == nil || p.previous.From != need.limits {
-			p.previous = &Raise{}
+	for topic, need := range p.topicNeeds(wanted) {
+		added := &proposal{topic: topic, need: need, logs: budget.Topic(p.snapshot, p.report, topic, need.limits), previous: previous[topic]}
+		if added.previous == nil || added.previous.From != need.limits {
+			added.previous = &Raise{}
 		}
-		p.need.byteRate = max(need.byteRate, p.logs.HighestRate())
-		p.logs.Reserve(topicconfig.Limits{})
-		proposals = append(proposals, p)
+		added.need.byteRate = max(need.byteRate, added.logs.HighestRate())
+		added.logs.Reserve(topicconfig.Limits{})
+		proposals = append(proposals, added)
 	}
-	for _, p := range proposals {
-		p.chooseLimits(wanted[p.topic].need, e.lowered[p.topic])
+	for _, each := range proposals {
+		each.chooseLimits(wanted[each.topic].need, p.in.Changes.Lowered[each.topic])
 	}
 	// No topic waits for a share until all have chosen, so that each choice sees all the room.
-	for _, p := range proposals {
-		p.extra = p.logs.Extra(p.limits)
-		p.logs.Request(p.limits)
+	for _, each := range proposals {
+		each.extra = each.logs.Extra(each.limits)
+		each.logs.Request(each.limits)
 	}
 	// The cheapest raises come first, so that what they leave of their share goes to the others.
 	slices.SortFunc(proposals, func(a, b *proposal) int {
 		return cmp.Or(cmp.Compare(a.extra, b.extra), strings.Compare(a.topic, b.topic))
 	})
 	raises := map[string]*Raise{}
-	for _, p := range proposals {
-		limits := p.fittingLimits()
-		p.logs.Grant(limits)
+	for _, each := range proposals {
+		limits := each.fittingLimits()
+		each.logs.Grant(limits)
 		if !limits.IsZero() {
-			raises[p.topic] = p.raiseTo(limits, e.snapshot.Topics[p.topic])
-			raises[p.topic].UndoneAt = e.undone[p.topic]
+			raises[each.topic] = each.raiseTo(limits, p.snapshot.Topics[each.topic])
+			raises[each.topic].UndoneAt = p.in.Changes.EndedRaises[each.topic]
 		}
 	}
 	return raises
@@ -140,28 +112,28 @@ func (e *evaluation) raisesFor(wanted demands, given, previous map[string]*Raise
 
 // reserveForEarlierRaises takes from the disks what other topics will grow by: those with a given raise, and those that a person or
 // protect has raised already.
-func (e *evaluation) reserveForEarlierRaises(budget disks.Budget, wanted demands, given map[string]*Raise) {
+func (p *Planner) reserveForEarlierRaises(budget disks.Budget, wanted Demands, given map[string]*Raise) {
 	for topic, raise := range given {
-		budget.Topic(e.snapshot, e.report, topic, raise.From).Reserve(raise.Limits)
+		budget.Topic(p.snapshot, p.report, topic, raise.From).Reserve(raise.Limits)
 	}
-	raised := slices.AppendSeq(slices.Clone(e.raised), maps.Keys(e.extensions))
+	raised := slices.AppendSeq(slices.Clone(p.in.Changes.Raised), maps.Keys(p.in.Changes.Extensions))
 	slices.Sort(raised)
 	for _, topic := range slices.Compact(raised) {
 		_, isWanted := wanted[topic]
-		if limits, known := topicconfig.LongestOf(e.snapshot.Topics[topic]); known && !isWanted && given[topic] == nil {
-			budget.Topic(e.snapshot, e.report, topic, limits).Reserve(topicconfig.Limits{})
+		if limits, known := topicconfig.LongestOf(p.snapshot.Topics[topic]); known && !isWanted && given[topic] == nil {
+			budget.Topic(p.snapshot, p.report, topic, limits).Reserve(topicconfig.Limits{})
 		}
 	}
 }
 
 // chooseLimits sets the limits that are enough for the groups that must read the topic. They stay zero if there is none to raise.
-func (p *proposal) chooseLimits(need raiseNeed, lowered []Lowering) {
+func (p *proposal) chooseLimits(need RaiseNeed, lowered []Lowering) {
 	// A limit may have been lowered to free a disk. If its earlier value does not fit, only a smaller raise is suggested.
-	earlier, suffices := p.need.limitsBefore(lowered, need == needsRaise)
+	earlier, suffices := p.need.limitsBefore(lowered, need == NeedsRaise)
 	switch {
 	case suffices && p.logs.Fits(earlier):
 		p.limits, p.undoes = earlier, true
-	case need == needsRaise:
+	case need == NeedsRaise:
 		p.need = p.need.withLogForSmallLag()
 		p.limits = p.need.keepIfEnough(p.previous.needed, p.need.raisedLimits())
 	}
@@ -205,7 +177,7 @@ func (p *proposal) raiseTo(limits topicconfig.Limits, topic model.Topic) *Raise 
 	return &raise
 }
 
-// limitsOf returns the retention.ms and retention.bytes of a pair. A limit that does not apply is unlimited.
-func limitsOf(f *forecast.Pair) topicconfig.Limits {
+// LimitsOf returns the retention.ms and retention.bytes of a pair. A limit that does not apply is unlimited.
+func LimitsOf(f *forecast.Pair) topicconfig.Limits {
 	return topicconfig.Limits{Age: f.Log.RetentionMs.Or(topicconfig.Unlimited), Size: f.Log.RetentionBytes.Or(topicconfig.Unlimited)}
 }
