@@ -182,6 +182,24 @@ func TestAResolvedPageSaysOnceThatItHasEnded(t *testing.T) {
 		"resolved: the page about north (cluster main)", mayBeStopped+remainLost+"\nhttp://exporter/group?name=north")
 }
 
+func TestAPageThatOnlyRepeatsABackfillFirstSaysWhatHasEnded(t *testing.T) {
+	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
+	t.Parallel()
+	box := newMailbox(t)
+	am := startAlertmanager(t, box.port())
+	coming := verdictAlert("LossPredicted", "critical", "north", "a", "Start it.")
+	past := verdictAlert("RecordsLost", "critical", "north", "b", "Backfill them.")
+	past["annotations"].(map[string]string)["title"] = "north has lost records of b"
+	am.alerts = []map[string]any{coming, past}
+	am.postAll()
+	box.await(t, "/page", "north")
+	end(coming)
+	am.postAll()
+	wantMessage(t, decodeNotification(t, box.await(t, "/page", `"status":"resolved"`)),
+		"the page for a coming loss has ended; north has lost records of b",
+		"Backfill them.\nhttp://exporter/group?name=north\nRunbook: http://exporter/runbooks/RecordsLost")
+}
+
 // resolvedMessage returns what a person reads when some alerts have resolved.
 func resolvedMessage(t *testing.T, alerts ...map[string]any) monitoring.Message {
 	t.Helper()

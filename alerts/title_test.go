@@ -61,7 +61,7 @@ func TestTheRulesMakeATitleAndATextOfTheMessage(t *testing.T) {
 		{"$1 this topic\n", "a.b", stopped + "Why.", "Inf", "$1 this topic? has stopped, and will lose records of a.b", "", "Why."},
 		{"billing", "orders", "It has stopped. " + steps, "Inf", "", "", "It has stopped. " + steps}, // This message has no headline.
 		{"billing", "orders", "", "1", "billing: a page about orders is ending", "", ""},
-		{"billing", several, stopped + "This concerns 1,500 topics. Why.", "1650", "billing has stopped, and will lose records of 1,500 topics in 27m", "1970-01-01 00:27", "This concerns 1,500 topics. Why."},
+		{"billing", several, stopped + "This concerns 1,500 topics. Why.", "1650", "billing has stopped, and will lose records of 1,500 topics, on the first in 27m", "1970-01-01 00:27", "This concerns 1,500 topics. Why."},
 		{"billing", several, kept + stopped + "This concerns 1 topic.", "Inf", "billing has stopped, and will lose records of 1 topic", "", kept + "This concerns 1 topic."},
 		{"billing", several, "", "1", "billing: a page about several topics is ending", "", ""},
 	}

@@ -140,9 +140,9 @@ func (mr *memberReader) applyMembers(p *poll, b *brokerClient, g *group, m membe
 	if m.rebalancing || m.empty { // keep the previous description
 		return
 	}
-	for _, pattern := range m.patterns {
+	if g.Pattern = m.pattern; g.Pattern != nil {
 		for topic := range mr.topology.topics {
-			if pattern.MatchString(topic) {
+			if g.Pattern.MatchString(topic) {
 				m.subscribed[topic] = true
 			}
 		}

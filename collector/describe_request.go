@@ -2,7 +2,9 @@ package collector
 
 import (
 	"context"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -19,7 +21,7 @@ type members struct {
 	assigned   []model.Assignment
 	subscribed map[string]bool
 	byID       map[model.TopicID][]model.Assignment // those whose topic names are not resolved yet
-	patterns   []*regexp.Regexp                     // subscriptions that the broker resolves
+	pattern    *regexp.Regexp                       // the subscriptions that the broker resolves
 	// After ListGroups a rebalance may have begun, or the last member may have left.
 	rebalancing, empty bool
 	opaque             bool // a member's subscription could not be decoded or is empty, so subscribed may be incomplete
@@ -42,14 +44,14 @@ func (m *members) addClient(host, clientID string, instanceID *string) (a model.
 	return a
 }
 
-// addPattern adds a subscription in RE2 syntax, which must match a whole topic name.
-func (m *members) addPattern(text string) {
-	pattern, err := input.Pattern("^(?:" + text + ")$")
-	if err != nil {
-		m.opaque = true
+// setPatterns takes subscriptions in RE2 syntax, each of which must match a whole topic name.
+func (m *members) setPatterns(texts []string) {
+	if len(texts) == 0 {
 		return
 	}
-	m.patterns = append(m.patterns, pattern)
+	var err error
+	m.pattern, err = input.Pattern("^(?:" + strings.Join(texts, ")$|^(?:") + ")$")
+	m.opaque = m.opaque || err != nil
 }
 
 // assign adds a member's partitions. It also marks the topic as subscribed, which covers regex
@@ -116,9 +118,8 @@ func requestConsumerMembers(ctx context.Context, b *brokerClient, now func() mod
 		patterns := map[string]bool{}
 		for _, member := range g.Members {
 			a := m.addClient(member.ClientHost, member.ClientID, member.InstanceID)
-			if text := member.SubscribedTopicRegex; text != nil && *text != "" && !patterns[*text] {
+			if text := member.SubscribedTopicRegex; text != nil && *text != "" {
 				patterns[*text] = true
-				m.addPattern(*text)
 			}
 			for _, topic := range member.SubscribedTopics {
 				m.subscribed[topic] = true
@@ -128,6 +129,7 @@ func requestConsumerMembers(ctx context.Context, b *brokerClient, now func() mod
 				m.byID[t.TopicID] = append(m.byID[t.TopicID], a)
 			}
 		}
+		m.setPatterns(slices.Sorted(maps.Keys(patterns)))
 		out = append(out, m)
 	}
 	return out, nil

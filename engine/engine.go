@@ -174,8 +174,10 @@ func (e *Engine) rules(readers unread.Requirements, lastOffsets []predictor.Last
 	rules := predictor.Rules{
 		IsRequired:       readers.IsRequired,
 		IsExempt:         readers.IsExempt,
-		IsVisitor:        e.judge.IsVisitor, // Only Observe calls it, in the goroutine of Step.
+		IsVisitor:        e.judge.IsVisitor, // Only Observe calls it and IsAtRisk, in the goroutine of Step.
 		StartsAtEarliest: readers.Settings.StartsAtEarliest,
+		ResetDuration:    readers.Settings.ResetDuration,
+		IsAtRisk:         e.judge.IsAtRisk,
 		LastOffsets:      lastOffsets,
 	}
 	if readers.Settings.SetsMaxLag() {

@@ -5,6 +5,9 @@ import (
 	"fmt"
 
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/remembered"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/plan"
 )
@@ -34,10 +37,16 @@ func (r *Result) LastPollFailed() bool { return !r.Snapshot.Reached || r.Obstacl
 // Planner returns the planner for r's verdicts. r.Report must not be nil.
 func (r *Result) Planner() verdict.Planner {
 	in := r.verdictInput()
-	if r.predictor != nil {
-		in.ForecastRemembered = r.predictor.ForecastRemembered
-	}
+	in.ForecastRemembered = r.ForecastRemembered
 	return verdict.NewPlanner(in, r.Verdicts)
+}
+
+// ForecastRemembered returns the forecasts for a group of r.Report.Remembered.
+func (r *Result) ForecastRemembered(g *remembered.Group, now model.Instant) []forecast.Pair {
+	if r.predictor == nil {
+		return nil
+	}
+	return r.predictor.ForecastRemembered(g, now)
 }
 
 // verdictInput returns what r's verdicts are made from.

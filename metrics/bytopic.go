@@ -75,7 +75,7 @@ func rowOfReader(pairs []forecast.Pair, now model.Instant) (all row, singleOffse
 		if f.Status.Expected() {
 			_, missing := f.Missing(now)
 			lacksForecast = lacksForecast || missing
-			hasRecordsAtRisk = hasRecordsAtRisk || lossAhead(f.AtItsRate.At, f.State) && !verdict.MayBeMarker(f.Lag())
+			hasRecordsAtRisk = hasRecordsAtRisk || lossAhead(f.AtItsRate.At, f.State) && !verdict.MayBeMarker(f)
 		}
 	}
 	if lacksFloor { // The minimum of the others is no lower bound.

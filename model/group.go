@@ -1,7 +1,9 @@
 package model
 
+import "regexp"
+
 // GroupKind is the group type that ListGroups returns.
-type GroupKind int
+type GroupKind uint8
 
 // The group types. Brokers before 3.8 return no type; their groups are KindClassic.
 const (
@@ -34,13 +36,13 @@ func (k GroupKind) String() string {
 // Group is one consumer group.
 type Group struct {
 	Name         string
-	Kind         GroupKind
 	State        string          // as listed: Stable, Empty, PreparingRebalance, CompletingRebalance, Assigning, Reconciling, Dead, ...
 	ProtocolType string          // empty for groups that only commit
 	Offsets      *Offsets        // LastRead gives their read times
 	OffsetsRead  Read[struct{}]  // the last time all its offsets were read
 	Assigned     PartitionSet    // nil unless the group was described; for a share group, partitions with share state
 	Subscribed   map[string]bool // topics; nil unless the group was described
+	Pattern      *regexp.Regexp  // matches the topics to which its KIP-848 members subscribe by pattern; nil without one
 	Members      []Member        // sorted; nil unless the last attempt described the group
 	Assignments  []Assignment    // of the members, as of Assigned
 	// Earlier is each pair's commit history from __consumer_offsets, if that topic is read. A pair's
@@ -58,8 +60,9 @@ type Group struct {
 	// sorted, and a long list is truncated.
 	UnknownPartitions []PartitionKey
 
-	// The flags are together to avoid padding, because the predictor keeps a copy of every group.
+	// The small fields are together to avoid padding, because the predictor keeps a copy of every group.
 
+	Kind GroupKind
 	// Elsewhere is true if the group has commits or subscriptions, but only on topics that the
 	// filters exclude.
 	Elsewhere bool

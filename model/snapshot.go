@@ -166,7 +166,9 @@ type BrokerSettings struct {
 	OffsetsRetention Millis // offsets.retention.minutes
 	OffsetsCheck     Millis // offsets.retention.check.interval.ms
 	InitialTaskDelay Millis // log.initial.task.delay.ms; 30 s if the broker does not return it
-	RemoteTaskMs     Millis // remote.log.manager.task.interval.ms
+	// LongestTransaction is transaction.max.timeout.ms. It is 0 if that is unknown, or if two-phase commit lets a transaction last longer.
+	LongestTransaction Millis
+	RemoteTaskMs       Millis // remote.log.manager.task.interval.ms
 }
 
 // Volume is the file system under a log dir (DescribeLogDirs v4, Kafka 3.3).

@@ -42,20 +42,37 @@ func Check(r *engine.Result, now model.Instant, within time.Duration, filter Fil
 	if r.Report == nil {
 		return c.WithVerdicts(verdicts, func(int) forecast.Pair { return forecast.Pair{} }, now)
 	}
-	return c.WithGroupsWithoutOffsets(countWithoutOffsets(r, filter)).WithVerdicts(verdicts, r.Report.Pair, r.Report.At)
+	return c.WithGroupsWithoutOffsets(withoutOffsets(r, filter, model.MillisOf(horizon))).WithVerdicts(verdicts, r.Report.Pair, r.Report.At)
 }
 
-// countWithoutOffsets counts the remembered groups that have unread records on a selected topic.
-func countWithoutOffsets(r *engine.Result, filter Filter) (groups int) {
+// withoutOffsets counts the remembered groups that have unread records on a selected topic. It also returns the pairs of those
+// whose first deletion there is within some time.
+func withoutOffsets(r *engine.Result, filter Filter, within model.Millis) (groups int, risks []advice.Risk) {
 	for _, g := range r.Report.Remembered.Groups {
+		hasUnread, hasLostNone := false, map[string]bool{}
 		for t := range r.Readers().RememberedTopics(r.Snapshot, g) {
 			if filter.Selects(g.Name, t.Name) && t.Unread(r.Snapshot) > 0 {
-				groups++
-				break
+				hasUnread = true
+				if !t.IsBelowLogStart(r.Snapshot) {
+					hasLostNone[t.Name] = true
+				}
+			}
+		}
+		if hasUnread {
+			groups++
+		}
+		if len(hasLostNone) == 0 {
+			continue
+		}
+		for _, f := range r.ForecastRemembered(g, r.Report.At) {
+			outlook, _ := r.Report.Outlook(f.Key.PartitionKey)
+			deadline := f.FurtherLoss(outlook, r.Report.At).At.Or(model.Forever)
+			if hasLostNone[f.Key.Topic] && f.ExpiredUnread().Or(0) > 0 && deadline <= r.Report.At.Add(within) {
+				risks = append(risks, advice.Risk{Pair: f, Deadline: deadline, RateKnown: true})
 			}
 		}
 	}
-	return groups
+	return groups, risks
 }
 
 // WhatIf returns what changes to a topic's config would delete. q has what the operator asks, and WhatIf adds

@@ -52,6 +52,8 @@ type state struct {
 	AfterPage bool `json:"ap,omitempty"`
 	// OverlapUntil is until when an alert that has a reason for a reset is also reported without it; see [Alert.Reasons].
 	OverlapUntil model.Instant `json:"-"`
+	// Successor is as in [Evidence]. A report has it for only a few minutes.
+	Successor string `json:"sc,omitempty"`
 	// StaleSince is when the offsets from an external source were last current. It is 0 unless they are stale.
 	StaleSince model.Instant `json:"to,omitempty"`
 }

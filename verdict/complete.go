@@ -6,6 +6,7 @@ package verdict
 import (
 	"slices"
 
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/plan"
 )
 
@@ -30,8 +31,8 @@ func (e *evaluation) completePlans(previous map[string]*plan.Raise) map[string]*
 		readers = appendReaders(readers[:0], verdicts, e.snapshot)
 		outline := e.planner.Outline(verdicts[0].Group, readers, demands)
 		for i, t := range outline.Topics {
-			verdicts[i].needsRaise = t.Need > plan.LeftToProtect
-			verdicts[i].inPlan = hasAlert && (t.Need != plan.NoRaise || t.Moves)
+			verdicts[i].needsRaise = t.IsInDemand
+			verdicts[i].inPlan = hasAlert && t.HasStep
 		}
 		groups = append(groups, plannedGroup{verdicts, outline.Kinds, outline.Unexpected})
 	}
@@ -49,7 +50,7 @@ func hasAlertWithPlan(v Verdict) bool {
 
 func (a Alert) hasPlan() bool {
 	if a.Name == NotConsumed {
-		return a.isAboutUncommitted()
+		return a.isAboutUncommitted() || a.Status == forecast.StatusLeft.String()
 	}
 	return a.state.Risk != Unknown && a.state.Risk != Failover
 }
@@ -79,7 +80,7 @@ func (e *evaluation) completeGroup(verdicts []Verdict, kinds plan.StepKinds, une
 			steps.Raise = v.raise
 			others--
 		}
-		steps.InGroup.OtherRaises = others > 0
+		steps.InGroup.OtherRaises = kinds.OtherRaises || others > 0
 		if d.Alert == NotConsumed && unexpected {
 			steps.InGroup.Add(plan.NoCommitYet, e.planner.UsesEarliest(v.Group, v.Topic))
 		}

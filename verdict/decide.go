@@ -29,7 +29,7 @@ func (d *decider) decide(s *situation, v *Verdict) {
 	s.pager = newPager(s)
 	_, neverPages := s.pager.whyGroupNeverPages()
 	v.mayPage, v.visitor = !neverPages, s.pager.holdsForVisitor()
-	hasRisk := len(finder.conditions) > 0 || slices.ContainsFunc(s.pairs, s.mayExpireAtAnyTime)
+	hasRisk := len(finder.conditions) > 0 || slices.ContainsFunc(s.pairs, s.mayExpireAtAnyTime) || s.hasSkipThatWarns()
 	needsAttention := hasRisk || len(s.previous) > 0 || finder.lacksForecast
 	if needsAttention {
 		finder.addMissingRates()
@@ -136,6 +136,7 @@ func describe(r *risks, lead *condition, next state) Alert {
 	next.PageAt = r.earliestPageTime(lead.id)
 	next.ByAge = next.ByAge || lead.byAge
 	diagnosis := diagnosis{r.situation}
+	next.Successor = diagnosis.successor()
 	if lead.pair != nil {
 		next.Partition = lead.pair.Key.Partition
 		next.Surge = next.Surge.update(r.surgeOf(lead))

@@ -180,6 +180,11 @@ type Judge struct {
 	incidents Incidents
 }
 
+// IsAtRisk reports whether the last verdict on any topic of a group has paged, or has warned of a deletion.
+func (j *Judge) IsAtRisk(group string) bool {
+	return slices.ContainsFunc(verdictsOf(j.last, group), func(v Verdict) bool { return v.Severity == alertconfig.Critical || v.RetentionAlerts() })
+}
+
 // Evaluate returns a verdict for each group and topic, sorted by both, and remembers them. The caller must not modify
 // them. It returns nil without a report.
 func (j *Judge) Evaluate(in Input) []Verdict {

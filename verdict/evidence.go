@@ -19,6 +19,8 @@ type Evidence struct {
 	// NeverJoined is set if the consumer may keep its own offsets, and so ignore those in Kafka. ResetUnproven is set if such a
 	// group has not advanced since its offsets were reset, and CommitsElsewhere if it runs, although it has stalled on Partitions.
 	NeverJoined, ResetUnproven, CommitsElsewhere bool
+	// Successor is the new ID that has taken over from a stopped group, and was not seen to read its backlog.
+	Successor string
 	// Overshot is set if an offset was moved beyond the log end, and the plan moves it back.
 	Overshot bool
 	// SparkFails is set for a Spark query whose next record is deleted, so that it fails at its start.
@@ -52,7 +54,7 @@ type Member struct{ Name, Host string }
 
 // evidence returns the figures for the cause in a, the state of an alert whose message is about c.
 func (d *diagnosis) evidence(c *condition, a state) Evidence {
-	e := Evidence{HasMembers: d.snapshot.Groups[d.Group].HasMembers(), Rates: a.Rates, Surge: a.Surge}
+	e := Evidence{HasMembers: d.snapshot.Groups[d.Group].HasMembers(), Rates: a.Rates, Surge: a.Surge, Successor: a.Successor}
 	e.NeverJoined = c.pair != nil && c.pair.Standing.NeverJoined
 	e.ResetUnproven = slices.ContainsFunc(d.pairs, func(f *forecast.Pair) bool { return f.Position.ResetUnproven })
 	e.Overshot = c.pair != nil && c.pair.Position.BeforeOvershoot.IsKnown()
@@ -93,6 +95,18 @@ func (d *diagnosis) evidence(c *condition, a state) Evidence {
 	default: // The other causes have no figures.
 	}
 	return e
+}
+
+// successor returns Evidence.Successor.
+func (d *diagnosis) successor() string {
+	name := d.report.Successors[d.Group]
+	for i := range d.previous {
+		name = cmp.Or(name, d.previous[i].state.Successor)
+	}
+	if d.snapshot.Groups[d.Group].HasMembers() {
+		return ""
+	}
+	return name
 }
 
 // standsAtDeletedOffset reports whether a group has stopped below the log start, or at an offset of a deleted topic.

@@ -51,7 +51,7 @@ func (s *situation) mayExpireAtAnyTime(f *forecast.Pair) bool {
 // end a warning.
 func (s *situation) hasRecordsAtStake(f *forecast.Pair) bool {
 	unread := unreadAtExpiry(f)
-	if !MayBeMarker(model.Known(unread)) {
+	if unread != 1 || f.Backlog.HasLoneRecord {
 		return unread > 0
 	}
 	isRecent := s.now.Sub(f.Backlog.NextTimestamp.Or(0)) < s.report.Groups[s.Group].OffsetsRetention
@@ -83,7 +83,10 @@ func (rf *riskFinder) addWithUnread(c condition, unread model.Offset, period mod
 	if unread > 0 {
 		c.alertBy(period)
 	}
-	c.doubts |= mayBeMarker.when(MayBeMarker(model.Known(unread)))
+	// A job on a quiet topic may run between two polls, which postpones the expiry unseen. One record does not page for it.
+	periodBegan := c.deadline.Or(0).Add(-period.Or(0))
+	hasRunUnseen := c.pair.Pace.ProgressAt.Or(0).Sub(periodBegan) > period.Or(0)/2
+	c.doubts |= mayBeMarker.when(unread == 1 && (!c.pair.Backlog.HasLoneRecord || hasRunUnseen))
 	rf.add(c)
 }
 
@@ -127,6 +130,10 @@ func (rf *riskFinder) addExpired(f *forecast.Pair) {
 		if unread > 0 && !f.Standing.NeverJoined && (isSubscribed || slices.ContainsFunc(rf.pairs, rf.hasOrLatelyHadOffset)) {
 			rf.addWithUnread(c, unread, usualRetention(f))
 		}
+		if unread > 0 && !group.HasMembers() && rf.recordsBeganToWait() {
+			c.minSeverity = alertconfig.Warning
+			rf.add(c)
+		}
 		return
 	}
 	c.minSeverity = alertconfig.Warning
@@ -138,6 +145,11 @@ func (rf *riskFinder) addExpired(f *forecast.Pair) {
 	c.minSeverity = alertconfig.Critical
 	c.doubts = mayStillRun.when(isSubscribed || mayCommitSoon(f)) | seemsRetired.when(f.Position.DeletionLooksLikeExpiry)
 	rf.addWithUnread(c, unread, usualRetention(f))
+}
+
+// recordsBeganToWait reports whether all unread records of the topic have come within threshold.UnresolvedLoss.
+func (s *situation) recordsBeganToWait() bool {
+	return !slices.ContainsFunc(s.pairs, func(f *forecast.Pair) bool { return f.ExpiredUnread().Or(0) > 0 && !f.Backlog.CameLately })
 }
 
 // mayCommitSoon reports whether a consumer with assign() may be running, and has yet to commit for new records.
@@ -158,7 +170,7 @@ func (rf *riskFinder) pageAsIfExpired(f *forecast.Pair) {
 	// For a while after its first unread record, the group seems to keep up, and so has no deletion ahead.
 	ifStopped := f.LossIfStopped(rf.now)
 	if rf.conditionOf(f, Retention) == nil && !IsBelowLogStart(f) && ifStopped.At != never() {
-		c := condition{id: alertID{name: LossPredicted}, risk: Retention, pair: f, doubts: mayBeMarker.when(MayBeMarker(f.Lag()))}.at(ifStopped)
+		c := condition{id: alertID{name: LossPredicted}, risk: Retention, pair: f, doubts: mayBeMarker.when(MayBeMarker(f))}.at(ifStopped)
 		c.alertForDeletion(f)
 		rf.add(c)
 	}

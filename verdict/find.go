@@ -155,7 +155,7 @@ func (rf *riskFinder) addRetention(f *forecast.Pair, assessment forecast.Assessm
 	c.alertForDeletion(f)
 	// IfStopped means that the consumption rate is unknown, so the deadline assumes that the group reads nothing.
 	onlyAssumed := assessment.IfStopped && !f.CommitIsOverdue(rf.now)
-	c.doubts = mayStillRun.when(onlyAssumed) | mayBeMarker.when(MayBeMarker(f.Lag()))
+	c.doubts = mayStillRun.when(onlyAssumed) | mayBeMarker.when(MayBeMarker(f))
 	rf.add(c)
 }
 
@@ -194,8 +194,7 @@ func (rf *riskFinder) addSkippedWarning(lossID alertID) {
 	pagesForSkip := lossID.reason == skippedReason
 	alreadyWarns := rf.previous.hasID(skippedWarning())
 	holdsExtension := rf.extended && rf.required
-	warnsWithoutPage := slices.ContainsFunc(rf.losses, func(loss *losses.Record) bool { return loss.Skip().WarnsWithoutPage() })
-	if !pagesForSkip && !alreadyWarns && !holdsExtension && !warnsWithoutPage {
+	if !pagesForSkip && !alreadyWarns && !holdsExtension && !rf.hasSkipThatWarns() {
 		return
 	}
 	for _, f := range rf.pairs {

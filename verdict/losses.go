@@ -34,6 +34,11 @@ func (s *situation) isCurrent(loss *losses.Record) bool {
 	return s.isRecent(loss) || s.hasNotMovedPast(loss) || slices.ContainsFunc(s.previous, hasCountedIt)
 }
 
+// hasSkipThatWarns reports whether some skip warns even if it has not paged.
+func (s *situation) hasSkipThatWarns() bool {
+	return slices.ContainsFunc(s.losses, func(loss *losses.Record) bool { return loss.Skip().WarnsWithoutPage() })
+}
+
 func reportsSkip(a Alert) bool { return a.Name == RecordsLost && a.Reason == skippedReason }
 
 // hasNotMovedPast reports whether the group's committed offset is still below the end of a loss's deleted records, or

@@ -243,7 +243,7 @@ func TestAPlanSetsAPartitionWithoutACommitWhetherOrNotAnAlertWarnsOfIt(t *testin
 		"old records that are kept forever": {func(f *forecast.Pair) { f.Unconsumed.Deadline = never() }, ""},
 		"nothing is unread":                 {func(f *forecast.Pair) { f.Unconsumed = forecast.NothingUnconsumed() }, ""},
 		"the group never joins":             {func(f *forecast.Pair) { f.Standing.NeverJoined = true }, ""},
-		"no member subscribes":              {func(f *forecast.Pair) { f.Standing.Unsubscribed = true }, ""},
+		"no member subscribes":              {func(f *forecast.Pair) { f.Standing.Unsubscribed = true }, set},
 	} {
 		c := newCluster(t)
 		leaveUnconsumed(&c.report.Pairs[1], forecast.Unconsumed{Offsets: offsets(9), Deadline: c.in(7 * day)})
@@ -325,14 +325,12 @@ func TestAPlanRaisesEachTopicThatAlertsOrLosesWithinFourHours(t *testing.T) {
 	c := newCluster(t)
 	c.configure("[{group: billing, topic: optional, required: false}]")
 	c.addTopic("billing", "alerting", byAge(2*day), 36*hour)
-	c.addTopic("billing", "left", byAge(hour), hour)
 	c.addTopic("billing", "long", byAge(7*day), hour)
 	c.addTopic("billing", "optional", byAge(hour), hour)
 	c.addTopic("billing", "short", byAge(3*hour), 10*minute)
-	c.report.Pairs[1].Status, c.report.Pairs[1].State = forecast.StatusLeft, model.Known(forecast.Lost)
-	c.report.Pairs[3].State = model.Known(forecast.Lost)
+	c.report.Pairs[2].State = model.Known(forecast.Lost)
 	groupPlan := c.plan()
-	if !slices.Equal(raisedTopics(groupPlan), []string{"alerting", "short"}) || !slices.Equal(groupPlan.LeftOut, []string{"left", "optional"}) || len(groupPlan.Offsets) > 0 {
+	if !slices.Equal(raisedTopics(groupPlan), []string{"alerting", "short"}) || !slices.Equal(groupPlan.LeftOut, []string{"optional"}) || len(groupPlan.Offsets) > 0 {
 		t.Errorf("%+v", groupPlan)
 	}
 	if want := (plan.Start{Answer: plan.StartSafe, Until: c.in(165 * minute), UntilRaised: c.in(9*hour - 15*minute)}); !reflect.DeepEqual(startOf(groupPlan), want) {
@@ -346,6 +344,18 @@ func TestAPlanRaisesEachTopicThatAlertsOrLosesWithinFourHours(t *testing.T) {
 		if v.InPlan() != (v.Topic == "alerting" || v.Topic == "short") {
 			t.Errorf("InPlan is %v for %s", v.InPlan(), v.Topic)
 		}
+	}
+}
+
+func TestAPlanCoversATopicThatTheGroupSeemsToHaveLeft(t *testing.T) {
+	c := newCluster(t)
+	c.addTopic("billing", "left", byAge(hour), hour)
+	c.addTopic("billing", "long", byAge(7*day), hour)
+	f := &c.report.Pairs[0]
+	f.Status, f.Unconsumed = forecast.StatusLeft, f.AsUnconsumed()
+	groupPlan, left := c.plan(), []string{"left"}
+	if !slices.Equal(raisedTopics(groupPlan), left) || !slices.Equal(groupPlan.SeemsLeft, left) {
+		t.Errorf("%+v", groupPlan)
 	}
 }
 

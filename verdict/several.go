@@ -225,6 +225,9 @@ func planOfGroup(lead topicAlert, covered topicAlerts) Plan {
 		planIsUnknown := m.Decision.Saved != nil && m.hasPlan()
 		kinds.OtherRaises = kinds.OtherRaises || other.InGroup.OtherRaises || other.Raise != nil || planIsUnknown
 		kinds.Commits, kinds.Rewinds = kinds.Commits || other.InGroup.Commits, kinds.Rewinds || other.InGroup.Rewinds
+		if other.InGroup.Waits && !kinds.Waits {
+			kinds.Waits, kinds.OnlyForLeft = true, other.InGroup.OnlyForLeft
+		}
 		if other.InGroup.Moves && !kinds.Moves {
 			kinds.Moves, kinds.OnlyBelowLogStart = true, other.InGroup.OnlyBelowLogStart
 		}

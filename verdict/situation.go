@@ -70,7 +70,7 @@ func (s *situation) commitsElsewhere(f *forecast.Pair) bool {
 
 // mayBecomeRemainder reports whether members leave so few offsets unread that those will look like markers once the log is idle.
 func (s *situation) mayBecomeRemainder(f *forecast.Pair) bool {
-	return !s.required && s.snapshot.Groups[s.Group].HasMembers() && f.Lag().Or(0) <= threshold.MaxRemainder
+	return !s.required && !f.Backlog.HasLoneRecord && s.snapshot.Groups[s.Group].HasMembers() && f.Lag().Or(0) <= threshold.MaxRemainder
 }
 
 // anyAlertingPair reports whether test is true for the forecast of any partition that raised the alert.

@@ -120,6 +120,7 @@ type Jump struct {
 	Unwatched                  bool // Unwatched is set if no exporter could watch the group at the time.
 	BeyondEnd                  bool // BeyondEnd is set if the group's offsets were beyond the log end.
 	Overshot                   bool // Overshot is set as well if they were moved there from within the log.
+	OnAddedPartition           bool // OnAddedPartition is set if a running consumer has found a new partition.
 	// AfterReset and AfterRewind are set if the consumer may have ignored such a commit by a tool.
 	AfterReset, AfterRewind bool
 	FellShort               bool // FellShort is set if a rewind has left out the skipped offsets.
@@ -242,7 +243,7 @@ func deletionOf(s *situation, c *condition) *Deletion {
 	assumesSurge := s.surgeOf(c) != Surge{} || c.expected.IsKnown()
 	_, markerCounts := mayBeMarker.holding(deletion, s.required)
 	switch {
-	case MayBeMarker(f.Lag()) && markerCounts:
+	case MayBeMarker(f) && markerCounts:
 		d.Premise = IfNoMarker
 	case assumesSurge && !c.byAge:
 		d.Premise = IfSurgeLasts
@@ -308,6 +309,7 @@ func jumpOf(s *situation) *Jump {
 			jump.Readable = model.Sum(jump.Readable, readable.Len())
 			jump.FellShort = jump.FellShort || skip.State == losses.SkipRewoundShort
 			jump.BeyondEnd = jump.BeyondEnd || loss.BeyondEnd
+			jump.OnAddedPartition = jump.OnAddedPartition || loss.AddedAfter != 0
 			jump.Overshot = jump.Overshot || loss.Overshot
 			jump.AfterExpiry = jump.AfterExpiry || loss.Expired
 			jump.Unwatched = jump.Unwatched && skip.State == losses.SkipUnwatched

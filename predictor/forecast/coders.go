@@ -37,7 +37,7 @@ func (p *Position) code(c *rows.Coder) {
 }
 
 func (b *Backlog) code(c *rows.Coder) {
-	c.Flags(&b.OpenTransaction, &b.CommitIsNotDue)
+	c.Flags(&b.OpenTransaction, &b.CommitIsNotDue, &b.HasLoneRecord, &b.CameLately)
 	rows.Int(c, &b.Markers)
 	rows.Maybe(c, &b.Offsets, &b.FailoverExposed)
 	rows.Maybe(c, &b.Bytes)

@@ -1,6 +1,6 @@
 package forecast
 
-// This file adds what Kafka shows about records that a group leaves unread for good. No alert depends on it.
+// This file adds what Kafka shows about records that a group leaves unread for good.
 
 import (
 	"kafka-retention-exporter/model"
@@ -20,9 +20,14 @@ const (
 	SeenMarkers     = pairstate.SeenMarkers
 )
 
-// addEvidence sets Position.IsUnassigned, Backlog.Markers and Backlog.CommitIsNotDue.
+// addEvidence sets Position.IsUnassigned, and the fields of Backlog from Markers on.
 func (fc *forecaster) addEvidence(e *readers.Entry, f *Pair) {
 	g := e.Group
+	f.Backlog.HasLoneRecord = e.Pair != nil && e.Pair.HasLoneRecord()
+	if f.Position.HasExpired() {
+		cameAfter, sawArrival := fc.State.Log().HighWatermarks().Before(int64(f.Position.Offset) + 1)
+		f.Backlog.CameLately = sawArrival && fc.Now.Sub(cameAfter).Duration() < threshold.UnresolvedLoss
+	}
 	if !f.Position.IsCommitted() {
 		f.Position.IsUnassigned = e.ReadBySibling || e.IsPassedOver && !e.Required
 		f.Backlog.CommitIsNotDue = g.HasMembers() && fc.wholeLogUnread().recent

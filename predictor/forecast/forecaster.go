@@ -63,7 +63,8 @@ func (fc *forecaster) forecast(f *Pair, e *readers.Entry) {
 	}
 	f.Quality.Reason = model.MaybeOf(reason, reason != 0)
 	fc.classify(f, e, position)
-	if f.Position.IsCommitted() && f.Lag().Or(0) > 0 && f.State != model.Known(CaughtUp) {
+	isBehind := f.Lag().Or(0) > 0 && f.State != model.Known(CaughtUp) || f.State == model.Known(Lost)
+	if f.Position.IsCommitted() && isBehind {
 		fc.measureProgress(f, pair)
 	}
 	if hasPosition {

@@ -41,7 +41,7 @@ type Observer interface {
 // share one calculation of the segments' deletion times.
 func (m *Maker) Report(index *readers.Index, now model.Instant, observer Observer) *Report {
 	r := &Report{At: now, UnknownGroups: map[string]Reason{}, Groups: groupOutlooks(index), FormerTopics: index.Groups.FormerTopics()}
-	r.WaitingTopics, r.ExpiredAndLeft = index.Groups.WaitingTopics(), index.ExpiredAndLeft
+	r.WaitingTopics, r.ExpiredAndLeft, r.Successors = index.Groups.WaitingTopics(), index.ExpiredAndLeft, index.Successors
 	for _, g := range index.WithoutEntries {
 		if reason := whyNoPairs(g); reason != 0 {
 			r.UnknownGroups[g.Name] = reason

@@ -126,6 +126,10 @@ type Backlog struct {
 	OpenTransaction bool
 	// Markers is the evidence that all unread offsets are transaction markers.
 	Markers Markers
+	// HasLoneRecord is set if one of the few unread offsets is a record, because it came long before and after any other.
+	HasLoneRecord bool
+	// CameLately is set if the offset has expired, and polls saw all unread records arrive within threshold.UnresolvedLoss.
+	CameLately bool
 	// CommitIsNotDue is set if the consumer may be running, and all that it has not committed has just arrived. It is set only
 	// where the group has no commit, or the offsets may be markers.
 	CommitIsNotDue bool

@@ -28,6 +28,9 @@ type Report struct {
 	// ExpiredAndLeft has the groups that have left a topic with unread records, and whose offsets there have since expired. They
 	// have no forecast on it.
 	ExpiredAndLeft map[model.ReaderKey]bool
+	// Successors has, for a group with an alert, the new ID that has just taken over from it without being seen to read its backlog.
+	// Such a group does not count as replaced.
+	Successors map[string]string
 	// Remembered has the groups and topics that have no forecasts any longer, because their offsets have gone.
 	Remembered remembered.List
 	// UnknownGroups holds the groups whose partitions cannot be determined.

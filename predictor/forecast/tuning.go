@@ -26,3 +26,6 @@ const CommitLagAge = model.Millis(5 * 60_000)
 
 // commitLagRatio is the share of retention that the lag of a healthy consumer may take up between two commits.
 const commitLagRatio = 0.1
+
+// idleLogAfter is for how long a log must get no record until a time left no longer counts on further ones: an hour.
+const idleLogAfter = model.Millis(3_600_000)

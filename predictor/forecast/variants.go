@@ -26,10 +26,10 @@ func (f *Pair) IfSurgeLasts() Pair {
 	return out
 }
 
-// IfStartedAgain returns the forecast for a group that someone means to start, so that it does not count as abandoned. That is f
+// IfStartedAgain returns the forecast for a group that someone means to start, so that it does not count as retired. That is f
 // itself if nothing changes.
 func (f *Pair) IfStartedAgain() *Pair {
-	if f.Status != StatusAbandoned || f.Standing.Unsubscribed {
+	if !f.Status.Retired() {
 		return f
 	}
 	out := new(*f)

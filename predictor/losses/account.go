@@ -40,14 +40,15 @@ type Doubt string
 // These are the values of a Doubt.
 const (
 	NoDoubt             Doubt = ""
-	DoubtTopicDeleted   Doubt = "topic_deleted"   // The group kept up until its topic was deleted.
-	DoubtUnwatched      Doubt = "unwatched"       // The group may have caught up while no exporter watched it.
-	DoubtNeverCommitted Doubt = "never_committed" // The group has never committed on the topic, and may read without commits.
-	DoubtReadOrSkipped  Doubt = "read_or_skipped" // Only the consumer's auto.offset.reset shows which.
-	DoubtResetUnproven  Doubt = "reset_unproven"  // The consumer may have ignored a tool's reset to the log start.
-	DoubtRewindPending  Doubt = "rewind_pending"  // The consumer has not committed since a tool's rewind.
-	DoubtRewindUnproven Doubt = "rewind_unproven" // The consumer may have ignored a rewind, or that fell short.
-	DoubtRewindUnknown  Doubt = "rewind_unknown"  // An older state file does not say how far a rewind went.
+	DoubtTopicDeleted   Doubt = "topic_deleted"       // The group kept up until its topic was deleted.
+	DoubtUnwatched      Doubt = "unwatched"           // The group may have caught up while no exporter watched it.
+	DoubtNeverCommitted Doubt = "never_committed"     // The group has never committed on the topic, and may read without commits.
+	DoubtMarkers        Doubt = "transaction_markers" // The few offsets may have been transaction markers or aborted records.
+	DoubtReadOrSkipped  Doubt = "read_or_skipped"     // Only the consumer's auto.offset.reset shows which.
+	DoubtResetUnproven  Doubt = "reset_unproven"      // The consumer may have ignored a tool's reset to the log start.
+	DoubtRewindPending  Doubt = "rewind_pending"      // The consumer has not committed since a tool's rewind.
+	DoubtRewindUnproven Doubt = "rewind_unproven"     // The consumer may have ignored a rewind, or that fell short.
+	DoubtRewindUnknown  Doubt = "rewind_unknown"      // An older state file does not say how far a rewind went.
 )
 
 // Account returns what has become of the offsets of a record in a Report.

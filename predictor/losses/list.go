@@ -46,6 +46,11 @@ func (l *List) Newest(key model.PairKey) *Record {
 // it inserts r under a new ID.
 func (l *List) Add(r Record) {
 	old := l.Newest(r.Key())
+	if old != nil && old.MayBeMarkers && old.TopicID == r.TopicID && r.Deleted.From <= old.Deleted.From {
+		r.ID = old.ID // The new loss includes the offsets that were in doubt.
+		*old = r
+		return
+	}
 	hasOnlyCommit := r.Deleted.Len() == 0 && r.Skipped.Len() == 0
 	isContinued := old != nil && old.continuedBy(&r)
 	isKnownSkip := old != nil && old.hasSkipped(&r)
@@ -80,7 +85,7 @@ func (r *Record) extend(later *Record) {
 	r.Skipped, r.JumpedTo, r.DoubtedAt = later.Skipped, later.JumpedTo, later.DoubtedAt
 	r.MaybeRead, r.Unwatched = later.MaybeRead, later.Unwatched
 	r.AutoReset, r.Unsuspected, r.BeyondEnd = later.AutoReset, later.Unsuspected, later.BeyondEnd
-	r.StartUnseen, r.Overshot = later.StartUnseen, later.Overshot
+	r.StartUnseen, r.Overshot, r.AddedAfter = later.StartUnseen, later.Overshot, later.AddedAfter
 	r.Expired = r.Expired || later.Expired
 	r.Early = r.Early || later.Early
 	r.TopicDeleted = later.TopicDeleted
@@ -98,7 +103,7 @@ func (r *Record) continuedBy(later *Record) bool {
 	adjoins := later.Deleted.From <= r.Deleted.To && r.Deleted.To <= later.Deleted.To
 	addsDeletedInDoubt := later.Unwatched && later.Deleted.To > r.Deleted.To
 	return r.TopicID == later.TopicID && adjoins && r.JumpEnd() == 0 && r.Merged == nil && !addsDeletedInDoubt &&
-		r.NeverCommitted == later.NeverCommitted
+		r.NeverCommitted == later.NeverCommitted && r.MayBeMarkers == later.MayBeMarkers
 }
 
 // RecordedUpTo returns the end of the deleted range in the newest Record of a group and partition. It returns 0 if

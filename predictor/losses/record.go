@@ -35,6 +35,7 @@ type Record struct {
 	// committed offset, so it covers every record that the group may have missed.
 	Deleted OffsetRange `json:"d"`
 	// Presumed is how many offsets just before Deleted were taken for transaction markers, but may have been records.
+	// Only the state files of older releases have it.
 	Presumed model.Offset `json:"pm,omitempty"`
 	// Lost counts the offsets in Deleted, except for offsets that the group probably read without committing.
 	Lost int64 `json:"l"`
@@ -59,8 +60,14 @@ type Record struct {
 	// read. MaybeRead is then true too.
 	Unsuspected bool `json:"us,omitempty"`
 	// StartUnseen is true, together with Unsuspected, if no poll shows that the consumer started without an offset. It may have
-	// been running all the time. The range never pages, and AutoReset is true only if the commit shows that nothing was read.
+	// been running all the time. The range never pages, and AutoReset is true only if the commit shows that nothing was read,
+	// or the consumer had no offset.
 	StartUnseen bool `json:"su,omitempty"`
+	// AddedAfter is set, together with StartUnseen, if a running consumer has found an added partition, and has then committed at
+	// its end. It is a time before the partition's creation.
+	AddedAfter model.Instant `json:"aa,omitempty"`
+	// MayBeMarkers is true if the few deleted offsets may have been transaction markers or aborted records. Lost is then 0.
+	MayBeMarkers bool `json:"mm,omitempty"`
 	// TopicDeleted is true if the offsets were deleted together with their topic. Lost is then 0 if the group has
 	// probably read them all.
 	TopicDeleted bool `json:"td,omitempty"`
@@ -119,9 +126,9 @@ func (r *Record) Key() model.PairKey {
 }
 
 // Uncertain reports whether the group may have lost nothing, because it probably read the deleted offsets just before
-// their topic was deleted, or may have read them without a commit or while no exporter watched it.
+// their topic was deleted, or may have read them without a commit or while no exporter watched it, or because they may have been markers.
 func (r *Record) Uncertain() bool {
-	return (r.TopicDeleted || r.Unwatched || r.NeverCommitted) && r.Lost == 0
+	return (r.TopicDeleted || r.Unwatched || r.NeverCommitted || r.MayBeMarkers) && r.Lost == 0
 }
 
 // IsExplainedByEarliest reports whether a consumer that joins its group with auto.offset.reset=earliest has surely read the jump.
@@ -135,7 +142,7 @@ func (r *Record) IsExplainedByEarliest() bool {
 // OnlyListed reports whether the record moves no counter and raises no alert: it has only offsets that are in doubt without
 // a sign of a skip, or that were deleted after the expiry of a group that has not returned.
 func (r *Record) OnlyListed() bool {
-	return r.Lost == r.Uncounted && !r.HasSignOfSkip() && (r.Uncounted > 0 || r.JumpedTo > 0 || r.NeverCommitted)
+	return r.Lost == r.Uncounted && !r.HasSignOfSkip() && (r.Uncounted > 0 || r.JumpedTo > 0 || r.NeverCommitted || r.MayBeMarkers)
 }
 
 // HasSignOfSkip reports whether the record has a Skipped range that an alert or a warning in the log can be about.

@@ -134,6 +134,8 @@ func (r *Record) StateAtJump() (SkipState, Doubt) {
 	switch {
 	case r.Unwatched:
 		doubt = DoubtUnwatched
+	case r.MayBeMarkers:
+		doubt = DoubtMarkers
 	case r.NeverCommitted:
 		doubt = DoubtNeverCommitted
 	case r.Uncertain():

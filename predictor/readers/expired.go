@@ -68,8 +68,8 @@ func (rs *Set) partitionWithNews(key model.PairKey, topic model.TopicID, positio
 }
 
 func (rs *Set) followsPair(key model.PairKey, pair *pairstate.Pair) bool {
-	isExpectedBack := !pair.LooksRetired() && !pair.Unfollowed() && rs.expiredLately(key, pair.ReadAt())
-	return pair.Expired() && !rs.groups.Deleted(key.Group) && (isExpectedBack || pair.Required())
+	mayReturn := !pair.Activity().KeptUp && rs.expiredLately(key, pair.ReadAt())
+	return pair.Expired() && !rs.groups.Deleted(key.Group) && (mayReturn || pair.Required())
 }
 
 // expiredLately reports whether an offset was last seen within losses.MaxAge, and the operator has not exempted its group.

@@ -19,6 +19,8 @@ type Index struct {
 	WithoutEntries []*model.Group
 	// ExpiredAndLeft is as in forecast.Report.
 	ExpiredAndLeft map[model.ReaderKey]bool
+	// Successors is as in forecast.Report.
+	Successors map[string]string
 	// UsedFor says for how long the groups have been in use, if polls saw them appear.
 	UsedFor map[*model.Group]model.Maybe[model.Millis]
 
@@ -145,7 +147,7 @@ func (rs *Set) buildIndex() {
 	clear(x.Entries)
 	*x = Index{
 		Entries: slices.Grow(x.Entries[:0], rs.pairs.count), Groups: rs.groups, Turns: rs.turns, FirstPoll: rs.firstPoll, Polled: rs.snapshot.Started,
-		isCurrent: true, ExpiredAndLeft: expiredAndLeft,
+		isCurrent: true, ExpiredAndLeft: expiredAndLeft, Successors: rs.successors,
 		firstEntry: slices.Grow(x.firstEntry[:0], partitions)[:partitions],
 		lastGroup:  slices.Grow(x.lastGroup[:0], partitions)[:partitions],
 	}

@@ -24,6 +24,11 @@ func (rs *Set) recordLosses(key model.PairKey, g *model.Group, found []pairstate
 				continue
 			}
 		}
+		if loss.MayBeMarkers {
+			if loss.From = max(loss.From, rs.losses.RecordedUpTo(key, loss.Topic)); loss.From >= loss.To {
+				continue
+			}
+		}
 		r := losses.Record{
 			Group:        key.Group,
 			Topic:        key.Topic,
@@ -39,7 +44,7 @@ func (rs *Set) recordLosses(key model.PairKey, g *model.Group, found []pairstate
 			Deleted:      losses.OffsetRange{From: loss.From, To: loss.To},
 			Lost:         int64(loss.Lost),
 			FromTime:     loss.FromTime,
-			Presumed:     loss.Presumed,
+			MayBeMarkers: loss.MayBeMarkers,
 			Unwatched:    loss.Unwatched,
 		}
 		if loss.Uncounted {
@@ -55,7 +60,7 @@ func (rs *Set) recordLosses(key model.PairKey, g *model.Group, found []pairstate
 			r.AutoReset = loss.AutoReset
 			r.BeyondEnd, r.Overshot = loss.Why.WasBeyondEnd(), loss.Why == pairstate.Overshot
 			r.Unsuspected = loss.Unsuspected // If a detector has found the same skip, add keeps that one instead.
-			r.StartUnseen = loss.StartUnseen
+			r.StartUnseen, r.AddedAfter = loss.StartUnseen, loss.AddedAfter
 		}
 		if loss.AfterToolReset {
 			r.DoubtedAt = loss.At
@@ -88,7 +93,7 @@ func (rs *Set) Losses(now model.Instant) []losses.Record {
 // reportLoss returns a copy of a record with the fields that only a Report has. It also tightens the stored timestamps, and
 // notes whether the record is closed.
 func (rs *Set) reportLoss(stored *losses.Record, now model.Instant) losses.Record {
-	stored.ReadByOverride = stored.IsExplainedByEarliest() && rs.startsAtEarliest(stored.Key().Reader())
+	stored.ReadByOverride = stored.IsExplainedByEarliest() && rs.startsAtEarliest(stored.Key().Reader()) || rs.isReadByDuration(stored)
 	r := *stored
 	if part := rs.partitionOf(r.Key(), r.TopicID); part != nil {
 		rs.compareWithLog(&r, part, now)
@@ -102,6 +107,11 @@ func (rs *Set) reportLoss(stored *losses.Record, now model.Instant) losses.Recor
 	}
 	stored.ToTime, stored.UnreadToTime, stored.ClosedAt = r.ToTime, r.UnreadToTime, r.ClosedAt
 	return r
+}
+
+// isReadByDuration reports whether a group has found an added partition so soon that its auto.offset.reset covers all records there.
+func (rs *Set) isReadByDuration(r *losses.Record) bool {
+	return r.AddedAfter != 0 && rs.rules.ResetDuration != nil && r.At.Sub(r.AddedAfter) <= rs.rules.ResetDuration(r.Group, r.Topic)
 }
 
 // isWatchedElsewhere reports whether a partition that was not polled still exists, as when its leader has left a sidecar.
@@ -161,7 +171,7 @@ func setReadable(r *losses.Record, logStart model.Offset, now model.Instant) {
 // standingOf returns the fields AtGap and Unfollowed for a stored record.
 func (rs *Set) standingOf(r *losses.Record, log *history.Log) (atGap, unfollowed bool) {
 	key := r.Key()
-	if r.JumpEnd() > 0 || r.Merged != nil {
+	if r.JumpEnd() > 0 || r.Merged != nil || r.MayBeMarkers {
 		return false, false
 	}
 	// A return while the group is followed counts all that was deleted.

@@ -197,44 +197,69 @@ func (rs *Set) resumeTopic(group string, t *remembered.Topic) {
 	}
 }
 
-// followRemembered lists what retention has deleted after the remembered offsets. It also tracks a required group again once
-// its topic has been created again.
+// followRemembered lists what retention has deleted after the remembered offsets. It also tracks a group again once its
+// first records begin to wait, and a required group once its topic has been created again.
 func (rs *Set) followRemembered() {
 	if !expiry.ListedAll(rs.snapshot) {
 		return
 	}
-	var required []string
+	var tracked []string
 	for group, t := range rs.remembered.WithNews(rs.stateOfTopic) {
 		present, exists := rs.snapshot.Topics[t.Name]
 		if !exists || !offsetsAreKnown(rs.snapshot, group) {
 			continue
 		}
 		reader := model.ReaderKey{Group: group, Topic: t.Name}
-		if t.IsRecreated(present) && rs.rules.mustRead(reader) {
-			required = append(required, group)
+		if t.IsRecreated(present) && rs.rules.mustRead(reader) || rs.recordsBeginToWait(reader, t) {
+			tracked = append(tracked, group)
 		} else if !rs.hasOffsetOn(reader) && rs.followsRemembered(group, t) {
 			rs.listDeleted(reader, t, present)
 		}
 	}
-	for _, group := range required {
+	for _, group := range tracked {
 		rs.restoreIfUntracked(group)
 		rs.groups.KeepExpired(group, rs.snapshot.At)
 	}
 }
 
 func (rs *Set) stateOfTopic(topic string) remembered.TopicState {
-	state := remembered.TopicState{ID: rs.snapshot.Topics[topic].ID}
+	state := remembered.TopicState{ID: rs.snapshot.Topics[topic].ID, IsQuiet: true}
 	for _, part := range rs.logs.Topic(topic) {
+		if grewAt, hasGrown := part.State.Log().HighWatermarks().Rose(); hasGrown && rs.snapshot.At.Sub(grewAt) < quietAfter {
+			state.IsQuiet = false
+		}
 		state.LogStarts += part.State.Log().Start()
 	}
 	return state
 }
 
+// recordsBeginToWait reports whether a group had nothing to read on a topic while it was reported, and has records now.
+func (rs *Set) recordsBeginToWait(reader model.ReaderKey, t *remembered.Topic) (hasRecords bool) {
+	present := rs.snapshot.Topics[t.Name]
+	isExpectedBack := t.Outlook == remembered.MayReturn && rs.followsRemembered(reader.Group, t)
+	if t.Why != remembered.OffsetsExpired || t.IsRecreated(present) || !isExpectedBack || rs.groups.Get(reader.Group) != nil {
+		return false
+	}
+	for _, part := range rs.logs.Topic(t.Name) {
+		o, isExpected := t.OffsetOn(present, part.Key.Partition)
+		log, firstUnread := part.State.Log(), max(o.Offset, o.MarkersTo)
+		if !isExpected || log.End() <= firstUnread {
+			continue
+		}
+		cameBy, sawArrival := log.HighWatermarks().Passed(int64(firstUnread) + 1)
+		if !sawArrival || cameBy <= t.KeptSince || rs.snapshot.At.Sub(cameBy) >= quietAfter {
+			return false
+		}
+		hasRecords = true
+	}
+	return hasRecords
+}
+
 // followsRemembered reports whether the deletions after a group's remembered offsets are listed.
 func (rs *Set) followsRemembered(group string, t *remembered.Topic) bool {
 	reader := model.ReaderKey{Group: group, Topic: t.Name}
-	isExpectedBack := t.Outlook == remembered.MayReturn && rs.snapshot.At.Sub(t.SeenAt) <= losses.MaxAge
-	return isExpectedBack && !rs.rules.exempts(reader) || rs.rules.mustRead(reader)
+	mayReturn := !t.KeptUp && rs.snapshot.At.Sub(t.SeenAt) <= losses.MaxAge
+	return mayReturn && !rs.rules.exempts(reader) || rs.rules.mustRead(reader)
 }
 
 func (rs *Set) listDeleted(reader model.ReaderKey, t *remembered.Topic, present model.Topic) {

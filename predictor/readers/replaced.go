@@ -11,9 +11,17 @@ import (
 // retireReplacedGroups marks the pairs of a stopped group as abandoned if a new group has taken over from it. That
 // happens when a service generates a new group ID at each start.
 func (rs *Set) retireReplacedGroups(s *model.Snapshot) {
+	rs.successors = nil
 	for _, groups := range rs.recentGroupsByPattern(s) {
 		for name, successor := range replacement.Successors(groups) {
 			rs.groups.MarkSuccessor(successor)
+			if rs.rules.IsAtRisk != nil && rs.rules.IsAtRisk(name) && !rs.readsBacklogOf(s.Groups[successor], s.Groups[name]) {
+				if rs.successors == nil {
+					rs.successors = map[string]string{}
+				}
+				rs.successors[name] = successor
+				continue
+			}
 			keptUp := rs.wasKeepingUp(rs.lifetimeOf(rs.groups.Get(name), s))
 			for key := range s.Groups[name].Offsets.All {
 				if pair := rs.pairs.get(model.PairKey{Group: name, PartitionKey: key}); pair != nil {
@@ -22,6 +30,24 @@ func (rs *Set) retireReplacedGroups(s *model.Snapshot) {
 			}
 		}
 	}
+}
+
+// readsBacklogOf reports whether a new group is at or below each offset of an old one that has unread records, or begins at the
+// log start.
+func (rs *Set) readsBacklogOf(next, old model.Group) bool {
+	for key := range old.Offsets.All {
+		part := rs.logs.Get(key)
+		stoppedAt, _ := old.Offsets.Get(key).Get()
+		if part == nil || stoppedAt.Offset >= part.State.Log().End() {
+			continue
+		}
+		commit, hasCommit := next.Offsets.Get(key).Get()
+		isAtOrBelow := hasCommit && commit.Offset <= max(stoppedAt.Offset, part.State.Log().Start())
+		if !isAtOrBelow && !rs.startsAtEarliest(model.ReaderKey{Group: next.Name, Topic: key.Topic}) {
+			return false
+		}
+	}
+	return true
 }
 
 // wasKeepingUp reports whether a stopped group has read, on all its partitions, what had arrived shortly before its end.

@@ -13,12 +13,15 @@ type Rules struct {
 	// IsExempt says which groups need not read a topic. Where instances of one service split a topic's partitions under
 	// separate group IDs, a partition that only an exempt group reads does not count as covered for the others.
 	IsExempt func(group, topic string) bool
-	// IsVisitor says which groups have only looked at a topic. What is deleted after their offsets have expired is not
-	// recorded.
+	// IsVisitor says which groups have only looked at a topic. Their expired offsets are remembered for less time.
 	IsVisitor func(group, topic string) bool
 	// StartsAtEarliest says which groups have auto.offset.reset=earliest on a topic. A range that is in doubt only
 	// because of that setting is then just listed.
 	StartsAtEarliest func(group, topic string) bool
+	// ResetDuration returns the duration of a group that has auto.offset.reset=by_duration on a topic, and otherwise 0.
+	ResetDuration func(group, topic string) model.Millis
+	// IsAtRisk says which groups have an alert about their unread records. A new ID replaces one only if it reads that backlog.
+	IsAtRisk func(group string) bool
 	// MaxLag says how long a record of a topic may wait for a group's commit. Groups with a limit above 0 get
 	// Backlog.Waited, which is most precise near that limit.
 	MaxLag func(group, topic string) model.Millis

@@ -33,6 +33,8 @@ type Set struct {
 	// partlyCommitted lists where a group has committed offsets on some, but not all, partitions of a topic.
 	partlyCommitted []model.ReaderKey
 	vanished        vanishedOffsets
+	// successors is as in forecast.Report.
+	successors map[string]string
 	// siblings caches, by topic, which groups are instances of one service that split the partitions among themselves.
 	siblings map[string]siblings
 	index    Index
@@ -83,7 +85,7 @@ func (rs *Set) Observe(s *model.Snapshot, rules Rules, removed map[model.Partiti
 	rs.groups.Observe(s, rs.poll, rs.commits)
 	rs.keepGroupsOfRecreatedTopics(s)
 	rs.observeArrivals(previous)
-	rs.observePairs(s)
+	rs.observePairs(s, previous)
 	rs.observeAssignments(previous)
 	rs.restoreWithoutOffsets(s)
 	rs.followRemembered()
@@ -126,7 +128,7 @@ func (rs *Set) dropWithGroup(key model.PairKey, pair *pairstate.Pair) bool {
 
 // observePairs updates each pair (one group on one partition) with the poll's committed offset, one group and topic at
 // a time. It then updates or drops the pairs for which the poll has no offset.
-func (rs *Set) observePairs(s *model.Snapshot) {
+func (rs *Set) observePairs(s, previous *model.Snapshot) {
 	var activity pairstate.GroupActivity
 	var backlogs []backlog
 	rs.pairs.withOffset = 0
@@ -137,12 +139,12 @@ func (rs *Set) observePairs(s *model.Snapshot) {
 		g := listing.Group
 		poll := pairstate.Poll{Snapshot: s, Group: g, PreviousRead: listing.PreviousRead, Absence: listing.Absence}
 		for _, offsets := range g.Offsets.Topics {
-			backlogs = rs.observeTopicOfGroup(&poll, offsets, &activity, backlogs[:0])
+			backlogs = rs.observeTopicOfGroup(&poll, previous, offsets, &activity, backlogs[:0])
 			// Detect whether the group works off its lagging partitions one at a time.
 			rs.turns.observe(backlogs, s.Started)
 		}
 		// Decide from all of the group's partitions whether it still uses its offsets.
-		activity.Apply(g)
+		activity.Apply(&poll)
 		rs.stopped.finishGroup(g)
 	}
 	if rs.pairs.anyWithoutOffset() {
@@ -154,7 +156,7 @@ func (rs *Set) observePairs(s *model.Snapshot) {
 // the group's offsets there. activity collects evidence on whether the group still uses its
 // offsets. The partitions on which a group with consumers is behind are appended to backlogs, which is returned.
 func (rs *Set) observeTopicOfGroup(
-	poll *pairstate.Poll, offsets []model.PartitionOffset, activity *pairstate.GroupActivity, backlogs []backlog,
+	poll *pairstate.Poll, previous *model.Snapshot, offsets []model.PartitionOffset, activity *pairstate.GroupActivity, backlogs []backlog,
 ) []backlog {
 	g := poll.Group
 	reader := model.ReaderKey{Group: g.Name, Topic: offsets[0].Key.Topic}
@@ -192,7 +194,9 @@ func (rs *Set) observeTopicOfGroup(
 		if pair.HasOffset() && pair.TopicID() == part.State.ID() {
 			rs.recordLosses(key, g, pair.Observe(poll))
 		} else {
+			poll.UnreadFrom = rs.unreadBeforeFirstCommit(key, part, previous)
 			rs.recordLosses(key, g, rs.observeFirstOnTopic(key, pair, poll))
+			poll.UnreadFrom = model.Maybe[model.Offset]{}
 		}
 		activity.Add(pair, poll)
 		rs.stopped.add(g, pair, part)

@@ -49,3 +49,6 @@ const lastCommitLag = model.Millis(5 * 60_000)
 // A group that never joins does not read a partition that has got records for passedOverFor, or for a whole retention, while it
 // committed only elsewhere. No consumer that reads its partitions in turns leaves one for a day.
 const passedOverFor = model.Millis(24 * 3_600_000)
+
+// quietAfter is for how long a topic must get no record to count as quiet: an hour.
+const quietAfter = model.Millis(3_600_000)

@@ -81,6 +81,17 @@ func (rs *Set) firstOffsetToRead(g *model.Group, part *logs.Partition) model.Off
 	return log.Start()
 }
 
+// unreadBeforeFirstCommit returns Poll.UnreadFrom. A new group may begin at the log end, so older records do not count.
+func (rs *Set) unreadBeforeFirstCommit(key model.PairKey, part *logs.Partition, previous *model.Snapshot) model.Maybe[model.Offset] {
+	if previous == nil || previous.Topics[key.Topic].ID != part.State.ID() {
+		return model.Maybe[model.Offset]{}
+	}
+	before := previous.Groups[key.Group].Offsets
+	began, _ := rs.groups.Lifetime(key.Group)
+	endAtBeginning, _ := logs.EndAt(part.State.Log(), began)
+	return model.MaybeOf(max(endAtBeginning, part.State.Log().Start()), len(before.Topic(key.Topic)) > 0 && !before.Has(key.PartitionKey))
+}
+
 // observeAssumed counts losses on the partitions where a group has no commit, only an assumed offset from which it
 // should begin to read. It forgets that offset if the group no longer uses the topic, the topic was re-created, or
 // another instance of the same service (a sibling) reads the partition. The group's state on the partition is then

@@ -166,3 +166,11 @@ func (t *Topic) Unread(s *model.Snapshot) (unread model.Offset) {
 	}
 	return unread
 }
+
+// IsBelowLogStart reports whether retention has deleted a record after the offset of some partition.
+func (t *Topic) IsBelowLogStart(s *model.Snapshot) bool {
+	return slices.ContainsFunc(t.Offsets, func(o Offset) bool {
+		start, _ := s.Partitions.Get(model.PartitionKey{Topic: t.Name, Partition: o.Partition}).LogStart.Get()
+		return start > max(o.Offset, o.MarkersTo)
+	})
+}

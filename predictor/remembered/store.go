@@ -38,6 +38,8 @@ type TopicState struct {
 	ID model.TopicID
 	// LogStarts is the sum of the partitions' log start offsets.
 	LogStarts model.Offset
+	// IsQuiet is set if no partition has got a record lately.
+	IsQuiet bool
 }
 
 // NewStore returns an empty store for at most maxPairs offsets.

@@ -51,6 +51,8 @@ func decideRaise(planned plan.PlannedRaise, present TopicLimits, o Options) Rais
 		raise.Outcome = remains(limitChanged)
 	case planned.Change.ResetLocalRetention:
 		raise.Outcome = remains(needsLocalLimit)
+	case planned.SizeUnknown && !o.IgnoreDisk:
+		raise.Outcome = remains(sizeUnknown)
 	case !planned.DiskKnown && !o.IgnoreDisk:
 		raise.Outcome = remains(diskUnknown)
 	default:

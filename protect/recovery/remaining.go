@@ -18,6 +18,7 @@ type Obstacle uint8
 const (
 	noObstacle Obstacle = iota
 	diskUnknown
+	sizeUnknown
 	needsUnlimited
 	needsLocalLimit
 	limitChanged
@@ -38,6 +39,10 @@ var obstacles = [...]struct {
 	diskUnknown: {
 		"the free disk space is unknown", NeedsIgnoreDisk,
 		"The brokers do not report their free disk space, so %s will not be raised. If there is room, run this command again with --ignore-disk.",
+	},
+	sizeUnknown: {
+		"the size of the topic is unknown", NeedsIgnoreDisk,
+		"The size of %s is unknown, and so is the disk space that a raise takes. If there is room, run this command again with --ignore-disk.",
 	},
 	needsUnlimited: {
 		"a limit would have to be unlimited", NeedsOperator,

@@ -48,7 +48,7 @@ type Check struct {
 	// LossesIncomplete is true if the exporter has dropped some loss records. It does not change the exit code.
 	LossesIncomplete bool `json:"losses_incomplete,omitempty"`
 	// GroupsWithoutOffsets counts the groups that have unread records, and whose offsets went so long ago that they have no verdict.
-	// It comes only from a running exporter, and does not change the exit code.
+	// It comes only from a running exporter. Such a group is also in `risks` if its first loss is within `within_seconds`.
 	GroupsWithoutOffsets int `json:"groups_without_offsets,omitempty"`
 	// NeedsLogin is true if the exporter uses TLS or SASL. The commands in the JSON then need a login option, which only the text
 	// adds.

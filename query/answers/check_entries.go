@@ -3,6 +3,7 @@ package answers
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"kafka-retention-exporter/internal/human"
@@ -71,6 +72,11 @@ func (c Check) entries(now model.Instant) (out []entry) {
 		e.inHorizon = e.inHorizon || isWithin(v.Expiry.Maybe, horizon) || isWithin(v.SkippedDeadline.Maybe, horizon)
 		e.countsAsCritical = c.CriticalCounts && v.Severity == string(alertconfig.Critical)
 		out = append(out, e)
+		delete(risks, e.key())
+	}
+	for _, key := range slices.SortedFunc(maps.Keys(risks), model.ReaderKey.Compare) { // These groups are only remembered.
+		v := Verdict{Group: key.Group, Topic: key.Topic, Risk: string(verdict.OffsetsExpired), Deadline: risks[key][0].Deadline}
+		out = append(out, entryOfVerdict(v, risks[key], now))
 	}
 	return out
 }

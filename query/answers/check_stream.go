@@ -111,23 +111,30 @@ func (c CheckStream) withUnsure(more []Unsure) CheckStream {
 	if c.rest.Exit == ExitSafe {
 		c.rest.Exit = ExitUnsure
 	}
-	earlier := c.unsure
-	c.unsure = func(yield func(Unsure) bool) {
+	c.unsure = followedBy(c.unsure, more)
+	return c
+}
+
+// followedBy returns the items of a sequence, which may be nil, and then some more.
+func followedBy[T any](earlier iter.Seq[T], more []T) iter.Seq[T] {
+	return func(yield func(T) bool) {
 		if earlier != nil {
-			for u := range earlier {
-				if !yield(u) {
+			for item := range earlier {
+				if !yield(item) {
 					return
 				}
 			}
 		}
 		slices.Values(more)(yield)
 	}
-	return c
 }
 
-// WithGroupsWithoutOffsets sets Check.GroupsWithoutOffsets.
-func (c CheckStream) WithGroupsWithoutOffsets(count int) CheckStream {
+// WithGroupsWithoutOffsets sets Check.GroupsWithoutOffsets, and adds the risks of those groups after all others.
+func (c CheckStream) WithGroupsWithoutOffsets(count int, risks []advice.Risk) CheckStream {
 	c.rest.GroupsWithoutOffsets = count
+	if earlier := c.risks; len(risks) > 0 {
+		c.rest.Exit, c.risks = ExitRisk, followedBy(earlier, convert(risks, riskOf))
+	}
 	return c
 }
 

@@ -148,6 +148,8 @@ func (c Check) conclusion(entries []entry) string {
 		text += ": " + severityCounts(atRisk) + "."
 	case c.Exit == ExitUnsure:
 		text = "Cannot tell whether a group is at risk."
+	case len(c.ExpiredLosses) > 0:
+		text = "Only groups whose offsets have expired are losing records, or have lost some."
 	case others > 0:
 		text = "No group is at risk within " + human.Duration(c.within()) + "."
 	case c.Groups > 0:

@@ -89,7 +89,7 @@ func (r RecoverReport) raiseNotes() (lines []string) {
 	lines = appendAbout(lines, "The raise of %s is smaller than the group needs, because no more fits on the disks.", shrunk)
 	lines = appendAbout(lines, "After the raise, protect no longer raises or restores %s.", protected)
 	lines = appendAbout(lines, "The retention of %s is left to protect.", r.Answer.Plan.LeftToProtect)
-	lines = appendAbout(lines, "The plan leaves out %s, which the group has left or need not read.", r.Answer.Plan.LeftOut)
+	lines = appendAbout(lines, "The plan leaves out %s, which the group need not read, or has read and left.", r.Answer.Plan.LeftOut)
 	if len(r.Raises) > 0 {
 		lines = append(lines, "Strimzi and Terraform undo a direct change, so set the new limits there too if one of them manages these topics.")
 	}

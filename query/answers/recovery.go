@@ -67,7 +67,9 @@ type Recovery struct {
 	Start RecoveryStart `json:"start"`
 	// Backfill lists the deleted offsets that the group has not read.
 	Backfill []RecoveryBackfill `json:"backfill"`
-	// LeftOut lists the topics that the group has left or need not read.
+	// SeemsLeft lists the topics of the plan that the group seems to have left with unread records.
+	SeemsLeft []string `json:"seems_left,omitempty"`
+	// LeftOut lists the topics that the group need not read, or has read and left.
 	LeftOut []string `json:"left_out,omitempty"`
 	// Partial says why the plan is partial. It is empty for a whole plan.
 	Partial []RecoveryGap `json:"partial"`
@@ -87,6 +89,8 @@ type RecoveryRaise struct {
 	ExtraDisk model.Bytes `json:"extra_disk_bytes"`
 	// DiskKnown is true if all the topic's brokers report their free space.
 	DiskKnown bool `json:"free_space_known"`
+	// SizeUnknown is true if the size of the topic is unknown. `free_space_known` is then false.
+	SizeUnknown bool `json:"size_unknown,omitempty"`
 	// Shrunk is true if the raise is lower than needed, because no more fits.
 	Shrunk bool `json:"shrunk"`
 	// EndsProtection is true if `protect` will leave the topic alone after this raise.
@@ -235,7 +239,7 @@ func NewRecovery(p *verdict.GroupPlan, s *model.Snapshot, interval model.Millis,
 		OtherOffsets: convert(p.OtherOffsets, newRecoveryOffset), Topics: convert(p.Topics, newRecoveryTopic),
 		Expiry:   RecoveryExpiry{When{p.Expiry}, p.ExpireOneByOne, When{p.ExpiryIfRenewed}},
 		Start:    newRecoveryStart(p, p.Start(plan.Choice{})),
-		Backfill: convert(p.Backfill, newRecoveryBackfill), LeftOut: p.LeftOut,
+		Backfill: convert(p.Backfill, newRecoveryBackfill), LeftOut: p.LeftOut, SeemsLeft: p.SeemsLeft,
 		Partial: convert(p.Gaps, func(g plan.Gap) RecoveryGap { return RecoveryGap{g.Reason, g.Topics, wording.GapText(p, g)} }),
 	}
 }
@@ -252,7 +256,7 @@ func (r *Recovery) Plan() verdict.GroupPlan {
 		}),
 		OtherOffsets: convert(r.OtherOffsets, RecoveryOffset.planned), Topics: convert(r.Topics, RecoveryTopic.planned),
 		Expiry: r.Expiry.At.Maybe, ExpireOneByOne: r.Expiry.OneByOne, ExpiryIfRenewed: r.Expiry.IfRenewed.Maybe,
-		Backfill: convert(r.Backfill, RecoveryBackfill.planned), LeftOut: r.LeftOut,
+		Backfill: convert(r.Backfill, RecoveryBackfill.planned), LeftOut: r.LeftOut, SeemsLeft: r.SeemsLeft,
 		Gaps: convert(r.Partial, func(g RecoveryGap) plan.Gap { return plan.Gap{Reason: g.Reason, Topics: g.Topics} }),
 	}
 }
@@ -288,7 +292,7 @@ func newRecoveryRaise(r plan.PlannedRaise) RecoveryRaise {
 	return RecoveryRaise{
 		Topic: r.Topic(), Age: limit(topicconfig.RetentionMs), Size: limit(topicconfig.RetentionBytes),
 		ResetLocalRetention: r.Change.ResetLocalRetention,
-		ExtraDisk:           r.ExtraDisk, DiskKnown: r.DiskKnown, Shrunk: r.Shrunk, EndsProtection: r.EndsProtection,
+		ExtraDisk:           r.ExtraDisk, DiskKnown: r.DiskKnown, SizeUnknown: r.SizeUnknown, Shrunk: r.Shrunk, EndsProtection: r.EndsProtection,
 		UndoneAt: When{model.MaybeOf(r.UndoneAt, r.UndoneAt != 0)},
 	}
 }
@@ -297,7 +301,7 @@ func (r RecoveryRaise) planned() plan.PlannedRaise {
 	from := topicconfig.Limits{Age: model.Millis(r.Age.From), Size: model.Bytes(r.Size.From)}
 	to := topicconfig.Limits{Age: model.Millis(r.Age.To), Size: model.Bytes(r.Size.To)}
 	raise := plan.NewRaise(r.Topic, from, to, r.ResetLocalRetention)
-	raise.ExtraDisk, raise.DiskKnown, raise.Shrunk = r.ExtraDisk, r.DiskKnown, r.Shrunk
+	raise.ExtraDisk, raise.DiskKnown, raise.SizeUnknown, raise.Shrunk = r.ExtraDisk, r.DiskKnown, r.SizeUnknown, r.Shrunk
 	raise.UndoneAt = r.UndoneAt.Or(0)
 	return plan.PlannedRaise{Raise: raise, EndsProtection: r.EndsProtection}
 }

@@ -25,12 +25,12 @@ type companyOutcome struct{ losses, pagedInTime, needlessPages, warnings int }
 // docs/design/accuracy.md give those of the long form.
 var (
 	quickOutcomes = [2]companyOutcome{
-		{losses: 2, pagedInTime: 1, needlessPages: 3, warnings: 36},
-		{losses: 1, pagedInTime: 0, needlessPages: 0, warnings: 31},
+		{losses: 2, pagedInTime: 2, needlessPages: 3, warnings: 36},
+		{losses: 1, pagedInTime: 1, needlessPages: 0, warnings: 31},
 	}
 	fullOutcomes = [2]companyOutcome{
-		{losses: 37, pagedInTime: 35, needlessPages: 45, warnings: 503},
-		{losses: 10, pagedInTime: 8, needlessPages: 10, warnings: 383},
+		{losses: 37, pagedInTime: 37, needlessPages: 45, warnings: 501},
+		{losses: 10, pagedInTime: 10, needlessPages: 11, warnings: 378},
 	}
 )
 

@@ -1,8 +1,6 @@
 package stories
 
 import (
-	"slices"
-
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/sim"
 )
@@ -16,8 +14,6 @@ const (
 	followedFor = 30 * sim.Day
 	// guessedFor replaces followedFor for a group that seems to have stopped for good.
 	guessedFor = 7 * sim.Day
-	// longestTransaction is Kafka's default of transaction.max.timeout.ms.
-	longestTransaction = 15 * sim.Minute
 )
 
 // ground is why an exception is allowed.
@@ -26,8 +22,6 @@ type ground string
 const (
 	needNotRead  ground = "need not read"
 	limitOfKafka ground = "Kafka does not show it"
-	// notListedYet marks a loss that Kafka shows, and that the exporter should list.
-	notListedYet ground = "not listed yet"
 )
 
 // exception is a named case in which the judge asks for less.
@@ -42,13 +36,6 @@ var (
 	olderThanTheFirstCommit   = exception{limitOfKafka, "records from before the group was seen, on a partition without a commit"}
 	noLongerRemembered        = exception{needNotRead, "a group without offsets that is no longer remembered"}
 	endsOfAListedRange        = exception{limitOfKafka, "up to two offsets at the ends of a listed range"}
-)
-
-// After its offsets have expired, the exporter lists no more deletions for a group that seems to have stopped for good.
-var (
-	expiredVisitor   = exception{notListedYet, "deletions after the expiry of a group that was used only briefly"}
-	expiredOvertaken = exception{notListedYet, "deletions after the expiry of a group that was found below the log start"}
-	expiredLeaver    = exception{notListedYet, "deletions after the expiry of a group whose members have left the topic"}
 )
 
 // unlistedGap is a gap of which no part is listed, with what the last poll before it could see.
@@ -72,8 +59,6 @@ var wholeGapExceptions = []struct {
 	{exception{limitOfKafka, "a deliberate seek"}, func(g unlistedGap) bool { return g.Sought }},
 	{exception{limitOfKafka, "fewer records than a running group reads between two commits"}, unlistedGap.hidesBetweenCommits},
 	{exception{limitOfKafka, "a group that had no lag until the deletion"}, unlistedGap.hadNoLag},
-	{exception{notListedYet, "a few records that each came alone"}, unlistedGap.isFewThatCameAlone},
-	{exception{notListedYet, "up to 16 offsets that came together"}, unlistedGap.isFewThatCameTogether},
 }
 
 // excuse returns the first exception that applies.
@@ -89,24 +74,10 @@ func (g unlistedGap) excuse() (e exception, found bool) {
 // isForgotten reports whether the exporter need no longer follow the consumer's expired offset.
 func (s sight) isForgotten() bool {
 	limit := followedFor
-	if _, seemsRetired := s.seemsRetired(); seemsRetired {
+	if s.hasExpired && (s.hasOnlyVisited || s.wasFoundOvertaken || s.hasLeftTopic) {
 		limit = guessedFor
 	}
 	return !s.isRequired && s.offsetSeenAt != 0 && s.at.Sub(s.offsetSeenAt) >= limit-sim.Hour
-}
-
-// seemsRetired returns the exception for a consumer without offsets that may have stopped for good.
-func (s sight) seemsRetired() (e exception, found bool) {
-	switch {
-	case s.isRequired || !s.hasExpired:
-	case s.hasOnlyVisited:
-		return expiredVisitor, true
-	case s.wasFoundOvertaken:
-		return expiredOvertaken, true
-	case s.hasLeftTopic:
-		return expiredLeaver, true
-	}
-	return exception{}, false
 }
 
 func (g unlistedGap) size() model.Offset { return g.To - g.From }
@@ -115,7 +86,8 @@ func (g unlistedGap) hasOnlyMarkers() bool { return g.pair.partition.Records(g.F
 
 func (g unlistedGap) followsTheLastRead() bool {
 	p := g.pair.partition
-	return g.isRunning && g.size() <= mayBeMarkers && g.From > 0 && p.Arrival(g.To-1).Sub(p.Arrival(g.From-1)) <= sim.Minute
+	markerDelay := sim.Minute + 2*g.pair.cluster.Poll // Polls date both the commit and the arrival.
+	return g.isRunning && g.size() <= mayBeMarkers && g.From > 0 && p.Arrival(g.To-1).Sub(p.Arrival(g.From-1)) <= markerDelay
 }
 
 // seemsNotAssigned reports whether records have waited for a day, or a whole retention, while the consumer committed only elsewhere.
@@ -136,23 +108,4 @@ func (g unlistedGap) hidesBetweenCommits() bool {
 
 func (g unlistedGap) hadNoLag() bool {
 	return g.lag <= g.readPerCommit && !g.hasAlert && !g.isShownByItsOffset()
-}
-
-// isFew reports whether the gap is as small as markers, or as an aborted transaction that a running consumer has left.
-func (g unlistedGap) isFew() bool {
-	return g.size() <= mayBeMarkers || g.size() <= fewOffsets && g.To <= g.fewUnreadTo+mayBeMarkers
-}
-
-func (g unlistedGap) isFewThatCameAlone() bool { return g.isFew() && g.eachCameAlone() }
-
-func (g unlistedGap) isFewThatCameTogether() bool { return g.isFew() && !g.eachCameAlone() }
-
-// eachCameAlone reports whether no offset of the gap has a neighbour with which it could be in one transaction.
-func (g unlistedGap) eachCameAlone() bool {
-	p := g.pair.partition
-	var pauses []model.Millis
-	for offset := max(1, g.From); offset <= min(g.To, p.Log.End()-1); offset++ {
-		pauses = append(pauses, p.Arrival(offset).Sub(p.Arrival(offset-1)))
-	}
-	return !slices.ContainsFunc(pauses, func(pause model.Millis) bool { return pause <= 2*longestTransaction })
 }

@@ -16,7 +16,7 @@ const longName = 40
 func checkFitsWithLongNames(a *verdict.Alert) error {
 	d := withLongNames(*a.Decision)
 	message, whole := wording.Message(d, wording.NeedsLogin), wording.Of(d)
-	wanted := []string{whole.Advice}
+	wanted := strings.Split(whole.Advice, ". ") // "Do not start" may stand apart, after the headline.
 	for _, step := range whole.Steps().WithLogin(wording.NeedsLogin).Listed() {
 		if isRaise := strings.Contains(step.Command, "--add-config"); !isRaise { // A raise has a shorter note too.
 			wanted = append(wanted, step.Note)

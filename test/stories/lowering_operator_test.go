@@ -36,9 +36,9 @@ type loweringRun struct {
 	refusals int
 }
 
-func newLoweringRun(seed uint64) *loweringRun {
-	r := &loweringRun{loweringScript: newLoweringScript(seed), story: newStory()}
-	r.story.exporter.alertsUnchecked, r.story.out.omitsMessages = true, true
+func newLoweringRun(seed uint64, forStart bool) *loweringRun {
+	r := &loweringRun{loweringScript: newLoweringScript(seed, forStart), story: newStory()}
+	r.story.exporter.alertsUnchecked, r.story.out.omitsMessages = !forStart, true
 	isAboutExporter := func(c timedCommand) bool { return strings.HasPrefix(c.text, "exporter") }
 	r.twin = script{cluster: r.cluster, commands: slices.DeleteFunc(slices.Clone(r.commands), isAboutExporter)}
 	return r

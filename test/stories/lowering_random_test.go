@@ -21,7 +21,7 @@ func TestRandomAllClears(t *testing.T) {
 	var mu sync.Mutex
 	count := allClearCount{unsafeByPast: map[string]int{}, exceptions: map[string]int{}, remedies: map[string]int{}}
 	judgeSeeds(t, quarterOf(500, 6, 181, 190, 478), func(seed uint64) judgement {
-		run := newLoweringRun(seed)
+		run := newLoweringRun(seed, false)
 		isCleared, losses, err := playAllClear(run)
 		text := strings.Join(run.story.out.lines, "\n")
 		if errors.Is(err, errNoRaise) {

@@ -43,6 +43,8 @@ type loweringScript struct {
 	unneeded map[string]bool
 	// overrides has the settings of each group's entry.
 	overrides map[string][]string
+	// suspectResets is set if a suspect that has run from the beginning has auto.offset.reset=latest.
+	suspectResets bool
 }
 
 // suspectPasts are the ways in which a needed group comes to look like a retired one, or its backlog like markers.
@@ -62,11 +64,16 @@ var suspectPasts = []struct {
 	{"a replaced ID with a backlog", false, (*loweringScript).drawReplacedBacklog},
 }
 
-func newLoweringScript(seed uint64) *loweringScript {
-	s := &loweringScript{script: newScript(seed), unneeded: map[string]bool{}, overrides: map[string][]string{}}
-	isControl := seed%3 == 0
+// newLoweringScript draws a past before a question about a lower limit. With forStart, the question is whether to start the
+// suspect, and the topic has the lower limit all the time.
+func newLoweringScript(seed uint64, forStart bool) *loweringScript {
+	s := &loweringScript{script: newScript(seed), unneeded: map[string]bool{}, overrides: map[string][]string{}, suspectResets: forStart}
+	isControl := seed%3 == 0 && !forStart
 	past := suspectPasts[s.random.IntN(len(suspectPasts))]
 	s.asker = []asker{byWhatIf, byNotice, byRollback}[s.random.IntN(3)]
+	if forStart {
+		s.asker = byWhatIf
+	}
 	s.kept = s.duration(90*sim.Minute, 3*sim.Hour)
 	s.watchedFrom = s.moment(s.kept, 2*s.kept)
 	s.add(s.watchedFrom, "exporter start")
@@ -119,7 +126,7 @@ func (s *loweringScript) drawTopic(isSparse bool) {
 		s.lower, s.higher = fmt.Sprint("retention.bytes=", bytesIn(s.kept)), fmt.Sprint("retention.bytes=", bytesIn(3*sim.Day))
 	}
 	first := s.lower
-	if s.asker == byWhatIf {
+	if s.asker == byWhatIf && !s.suspectResets {
 		first = s.higher
 	}
 	s.add(0, "topic orders partitions=%d rate=%.2f %s %s", s.partitions, s.rate, first, options)
@@ -149,6 +156,9 @@ func (s *loweringScript) drawRaise() {
 
 func (s *loweringScript) addGroup(at model.Millis, name, options string) {
 	s.groups = append(s.groups, name)
+	if name == s.suspect && at == 0 && s.suspectResets {
+		options += " latest"
+	}
 	s.add(at, "group %s orders %s", name, options)
 }
 

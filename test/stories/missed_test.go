@@ -72,10 +72,6 @@ func (p *watchedPair) mustBeListed(gap sim.Gap, before sight, accounts []losses.
 		return false
 	}
 	isAhead := gap.At == 0
-	if e, seemsRetired := before.seemsRetired(); seemsRetired && isAhead && before.isNeeded {
-		p.count(e, gap)
-		return false
-	}
 	if mayStopGrowing := isAhead && !before.isNeeded; !mayStopGrowing && listsPartOf(accounts, gap.From, gap.To) {
 		if !listsPartOf(accounts, gap.From, gap.From+1) || !listsPartOf(accounts, gap.To-1, gap.To) {
 			p.count(endsOfAListedRange, gap)

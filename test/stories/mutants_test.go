@@ -56,13 +56,13 @@ var missingRules = []missingRule{
 		mutant.Replace("predictor/internal/expiry/newgroups.go", "gs.all[name].isNew = false", "")},
 
 	{"the nearest risk alone gives the steps", "TestStories/raised-after-loss",
-		mutant.Replace(verdictPackage+"/complete.go", "others := raised", "others := raised; plan.InGroup.Moves = kinds.Moves && d.Risk != OffsetsExpire")},
+		mutant.Replace(verdictPackage+"/complete.go", "others := raised", "others := raised; steps.InGroup.Waits = kinds.Waits && d.Risk != OffsetsExpire")},
 	{"a reset rewinds a group that has moved on", "TestOperatorWhoObeys SEED=97",
 		mutant.Replace(verdictPackage+"/wording/plan_commands.go", `"--shift-by", "0"`, `"--to-earliest"`)},
 	{"an expiry under an open page is not sent", "TestStories/account-by-duration",
 		mutant.Replace(verdictPackage+"/decide.go", "l.markNeededReset()", "")},
 	{"the two rates are of different periods", "TestStories/written-rate-is-old",
-		mutant.Replace(verdictPackage+"/rates.go", "f.Pace.RecentWritten.Or(f.Log.ProduceRate.Or(0))", "f.Log.ProduceRate.Or(0)")},
+		mutant.Replace("predictor/forecast/evidence.go", "f.Pace.RecentWritten.Or(f.Log.ProduceRate.Or(0))", "f.Log.ProduceRate.Or(0)")},
 
 	{"a marker waits like a record", "TestMaxLag",
 		mutant.Replace(pairStatePackage+"/oldest.go", "next += q.trailingMarkers(log, committed)", "")},

@@ -97,10 +97,21 @@ func (t *truthCheck) notePageIsDue(c *sim.Consumer, e event) {
 func (t *truthCheck) hasClearlyLost(c *sim.Consumer) bool {
 	for i, offset := range c.Offsets {
 		p, firstRecord := c.Topic.Partitions[i], offset+mayBeMarkers
+		if t.hasOnlyLostOlderRecords(c, i) {
+			continue
+		}
 		hasExpired := c.HasExpired(i) && t.cluster.Waited(p, firstRecord) > firstWait
 		if !c.Ignored[i] && (hasExpired || firstRecord < p.Log.Start()) {
 			return true
 		}
 	}
 	return false
+}
+
+// hasOnlyLostOlderRecords reports whether all that a new consumer has lost on a partition without a commit came before the
+// consumer did. Kafka does not show whether it was meant to read that.
+func (t *truthCheck) hasOnlyLostOlderRecords(c *sim.Consumer, partition int) bool {
+	p := t.pairOf(c, partition)
+	start := p.partition.Log.Start()
+	return !p.hadOffset && c.Offsets[partition] < start && start <= p.endWhenExpected
 }

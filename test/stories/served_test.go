@@ -36,7 +36,7 @@ func servedAlerts(verdicts []verdict.Verdict, incidents verdict.Incidents) (serv
 
 var (
 	// headlineOfSeveral is what the rules of every release make a title of, and the count that later ones add.
-	headlineOfSeveral = regexp.MustCompile(`^It [^.]*this topic[^.]*\. This concerns [1-9][\d,]* topics?\. `)
+	headlineOfSeveral = regexp.MustCompile(`^It [^.]*this topic[^.]*\. (Do not start [^.]*\. )?This concerns [1-9][\d,]* topics?\. `)
 	commandOfTopic    = regexp.MustCompile(`--topic|--entity-name|--input-topic`)
 )
 

@@ -64,8 +64,6 @@ type sight struct {
 	isInvalid bool
 	// lag is how many offsets it has yet to read.
 	lag model.Offset
-	// fewUnreadTo is the log end when it last ran with so few unread offsets that they may be an aborted transaction.
-	fewUnreadTo model.Offset
 	// readPerCommit is how many records it reads between two commits that polls see.
 	readPerCommit model.Offset
 }
@@ -130,9 +128,6 @@ func (t *truthCheck) noteSight(p *watchedPair, isFirstPoll, hasAlert bool) {
 	s.isInvalid = p.wasWatched && c.CommittedOffset(p.number) > c.Offsets[p.number] && !c.Checkpoints
 	end := p.partition.Log.End()
 	s.isRunning, s.lag, s.readPerCommit = c.Running, end-c.Offsets[p.number], 0
-	if c.Running && end-max(c.Offsets[p.number], p.endWhenExpected) <= fewOffsets {
-		s.fewUnreadTo = end
-	}
 	if c.Running {
 		s.readPerCommit = model.Offset(c.Speed * seconds(c.CommitEvery+t.cluster.Poll))
 	}

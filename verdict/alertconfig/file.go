@@ -108,7 +108,9 @@ func (file *File) readEntry(entry *yaml.Node) (v Override, err error) {
 		case "max_lag":
 			v.MaxLag, err = readOptional(f.Value, input.PositiveDuration)
 		case "auto_offset_reset":
-			v.AutoOffsetReset, err = readChoice(f.Value, earliest, latest)
+			if v.AutoOffsetReset, err = input.OptionalScalar(f.Value); v.AutoOffsetReset != "" {
+				v.AutoOffsetReset, err = parseReset(v.AutoOffsetReset)
+			}
 		default:
 			err = errors.New("unknown key; use group, topic, used, warn, page, severity, owner, required, max_lag or auto_offset_reset")
 		}

@@ -28,19 +28,13 @@ type Override struct {
 	AutoOffsetReset string
 }
 
-// These are the values of Override.AutoOffsetReset.
-const (
-	earliest = "earliest"
-	latest   = "latest"
-)
-
 // validate checks everything but the patterns and the owner.
 func (v Override) validate() error {
-	switch {
-	case v.Group == "" && v.Topic == "":
+	if v.Group == "" && v.Topic == "" {
 		return errors.New("has neither group nor topic")
-	case v.AutoOffsetReset != "" && v.AutoOffsetReset != earliest && v.AutoOffsetReset != latest:
-		return fmt.Errorf("auto_offset_reset: want %s or %s, have %q", earliest, latest, v.AutoOffsetReset)
+	}
+	if _, err := parseReset(cmp.Or(v.AutoOffsetReset, latest)); err != nil {
+		return fmt.Errorf("auto_offset_reset: %w", err)
 	}
 	return cmp.Or(v.Severity.validate(), validateThresholds(v.Warn, v.Page, v.Used))
 }

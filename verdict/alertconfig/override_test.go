@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"kafka-retention-exporter/model"
 )
 
 func TestARequiredGroupThatAnotherEntryKeepsFromPagingIsReported(t *testing.T) {
@@ -130,11 +132,26 @@ func TestAutoOffsetResetComesFromTheFirstEntryThatSetsItAndHidesNoOther(t *testi
 }
 
 func TestAWrongAutoOffsetResetIsNamed(t *testing.T) {
-	for _, value := range []string{"none", "smallest", "true", "by_duration:PT1H", "[earliest]"} {
+	for _, value := range []string{"none", "smallest", "true", "by_duration:1h", "by_duration:P", "by_duration:P1M", "[earliest]"} {
 		_, err := Decode([]byte("- group: billing\n  auto_offset_reset: " + value))
 		if err == nil || !strings.Contains(err.Error(), "line 2: auto_offset_reset: ") {
 			t.Errorf("auto_offset_reset: %s gives the error %v", value, err)
 		}
 		t.Log(err)
+	}
+}
+
+func TestAResetByDurationIsAcceptedAndIsNotEarliest(t *testing.T) {
+	for value, want := range map[string]model.Millis{
+		"by_duration:PT1H": 3_600_000, "by_duration:P2DT3H4M5.5S": 183_845_500, "BY_DURATION:pt10m": 600_000, "latest": 0,
+	} {
+		file, err := Decode([]byte("- group: billing\n  auto_offset_reset: " + value))
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, err := NewSettings(Default(), file.Overrides)
+		if got := s.ResetDuration("billing", "orders"); err != nil || got != want || s.StartsAtEarliest("billing", "orders") {
+			t.Errorf("%s gives %d ms and %v, want %d ms and not earliest", value, got, err, want)
+		}
 	}
 }

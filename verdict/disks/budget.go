@@ -103,7 +103,8 @@ func (b Budget) Topic(s *model.Snapshot, report *forecast.Report, name string, l
 		partition.Key = key // The snapshot may lack the partition.
 		outlook, _ := report.Outlook(key)
 		t.hasGrown = t.hasGrown || outlook.Rose.IsKnown()
-		if outlook.Basis.Has(logs.Offsets) { // Any size that the brokers have given is out of date, or only that of a part.
+		settings, _ := s.Topics[name].Settings[partition.Leader].Get()
+		if outlook.Basis.Has(logs.Offsets) && !hasOwnLocalLimit(settings) { // Any size that the brokers have given is out of date, or only that of a part.
 			t.replicas = append(t.replicas, replica{Key: key, Settings: model.DefaultSettings()})
 			t.lacksSize = true
 			continue
@@ -125,6 +126,14 @@ func (b Budget) Topic(s *model.Snapshot, report *forecast.Report, name string, l
 	}
 	return t
 }
+
+// hasOwnLocalLimit reports whether a log is tiered, and a limit that no raise changes bounds its part on the disk.
+func hasOwnLocalLimit(s model.Settings) bool {
+	return s.Tiered && !s.RemoteCopyDisabled && (s.LocalRetentionMs >= 0 || s.LocalRetentionBytes >= 0)
+}
+
+// LacksSize reports whether the size of some log is unknown, and so what a raise costs.
+func (t *Topic) LacksSize() bool { return t.lacksSize }
 
 // HighestRate returns the bytes per second of the replica that grows fastest.
 func (t *Topic) HighestRate() (rate float64) {

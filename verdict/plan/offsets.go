@@ -109,9 +109,10 @@ func (o PlannedOffset) withRewind(skips losses.OfGroup, now model.Instant) Plann
 }
 
 // MustMoveOn reports whether the operator must move one of some offsets before the group starts. pairs are those on one topic.
+// The reason of an alert goes by the result, so it leaves out a topic that the group seems to have left.
 func (p *Planner) MustMoveOn(pairs []forecast.Pair, requirement unread.Requirement) bool {
-	for i := range pairs {
-		if f := requirement.Resume(&pairs[i]); isCovered(f) && p.MustMove(f.Pair, false) {
+	for i := 0; i < len(pairs) && !requirement.Exempt(); i++ {
+		if f := unread.Resume(&pairs[i]); f.Guess != unread.Left && p.MustMove(f.Pair, false) {
 			return true
 		}
 	}

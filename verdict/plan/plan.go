@@ -15,6 +15,8 @@ type Plan struct {
 	At    model.Instant // At is the time of the forecasts.
 
 	HasMembers bool
+	// KeepsUp is set if the group keeps up, or has nothing to read, on every partition of the plan.
+	KeepsUp bool
 	// NeverJoined is set if the group only stores commits, as with assign(). A consumer that still runs then ignores new offsets,
 	// and so does one that has its own checkpoint.
 	NeverJoined bool
@@ -47,7 +49,9 @@ type Plan struct {
 	// Backfill is sorted by topic, partition and offset.
 	Backfill []Backfill
 
-	// LeftOut has the topics that the group has left or need not read. They are neither raised nor reset. It is sorted.
+	// SeemsLeft has those of Topics that the group seems to have left with unread records, sorted.
+	SeemsLeft []string
+	// LeftOut has the topics that the group need not read, or has read and left. They are neither raised nor reset. It is sorted.
 	LeftOut []string
 	// Unwatched has the group's topics that the exporter does not watch, sorted. Only recover --execute finds them.
 	Unwatched []string

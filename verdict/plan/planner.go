@@ -152,7 +152,7 @@ func (p *Planner) withOffsets(s *survey, name string, readers []Reader) Plan {
 	p.survey(s, name, readers)
 	group := p.snapshot.Groups[name]
 	plan := Plan{Group: name, Kind: group.Kind, At: p.now, HasMembers: group.HasMembers(), NeverJoined: s.neverJoined, ByHand: s.byHand}
-	plan.Offsets, plan.OtherOffsets = s.offsets, s.others
+	plan.Offsets, plan.OtherOffsets, plan.KeepsUp = s.offsets, s.others, !s.isBehind
 	if !s.commits && !s.setsFirstOffset {
 		plan.Offsets, plan.OtherOffsets = nil, append(s.offsets, s.others...)
 	}
@@ -161,7 +161,10 @@ func (p *Planner) withOffsets(s *survey, name string, readers []Reader) Plan {
 	slices.SortFunc(plan.OtherOffsets, byPartition)
 	isCovered, isInUse := false, false
 	for _, t := range s.topics {
-		isCovered, isInUse = isCovered || t.isCovered, isInUse || t.isInUse
+		isCovered, isInUse = isCovered || t.isCovered && !t.seemsLeft, isInUse || t.isInUse
+		if t.seemsLeft {
+			plan.SeemsLeft = append(plan.SeemsLeft, t.Topic)
+		}
 		if hasPairs := t.From < t.To; hasPairs && !t.isCovered {
 			plan.LeftOut = append(plan.LeftOut, t.Topic)
 		}
@@ -171,7 +174,7 @@ func (p *Planner) withOffsets(s *survey, name string, readers []Reader) Plan {
 }
 
 // addRaises adds the raises that the group needs. A topic keeps the raise that the poll has given it for any group, and the others
-// share the disk space that those raises leave.
+// share the disk space that those raises leave. The topics that the group seems to have left come last.
 func (p *Planner) addRaises(plan *Plan, s *survey, given map[string]*Raise) {
 	raises := map[string]*Raise{}
 	for topic, raise := range given {
@@ -180,15 +183,19 @@ func (p *Planner) addRaises(plan *Plan, s *survey, given map[string]*Raise) {
 		}
 	}
 	needs := make([]RaiseNeed, len(s.topics))
-	further := Demands{}
+	further, onLeftTopics := Demands{}, Demands{}
 	for i := range s.topics {
 		t := &s.topics[i]
 		needs[i] = p.raiseNeeded(s, t)
-		if _, isDecided := given[t.Topic]; !isDecided {
+		switch _, isDecided := given[t.Topic]; {
+		case !isDecided && t.seemsLeft:
+			onLeftTopics.add(t, needs[i])
+		case !isDecided:
 			further.add(t, needs[i])
 		}
 	}
 	maps.Copy(raises, p.Raises(further, raises, nil))
+	maps.Copy(raises, p.Raises(onLeftTopics, raises, nil))
 	for i, t := range s.topics {
 		topic := t.Topic
 		switch need := needs[i]; {

@@ -22,6 +22,8 @@ type Raise struct {
 	// DiskKnown is set if all brokers with a replica report their free space. Shrunk is set if the limits are lower than the
 	// topic needs, because no more fits there.
 	DiskKnown, Shrunk bool
+	// SizeUnknown is set if DiskKnown is not, because the size of a log is unknown.
+	SizeUnknown bool
 	// UndoesLowering is set if the limits are those from before they were lowered.
 	UndoesLowering bool
 	// UndoneAt is when a poll showed that the topic's last raise had been undone, or 0.
@@ -164,7 +166,7 @@ func (p *proposal) raiseTo(limits topicconfig.Limits, topic model.Topic) *Raise 
 	}
 	raise := NewRaise(p.topic, p.need.limits, limits, topicconfig.LocalRetentionBlocksChange(topic))
 	raise.DiskKnown, raise.Shrunk, raise.UndoesLowering = p.logs.FreeSpaceIsKnown(), isShrunk, p.undoes && !isShrunk
-	raise.needed = p.limits
+	raise.needed, raise.SizeUnknown = p.limits, p.logs.LacksSize()
 
 	raise.ExtraDisk = p.logs.StatedExtra(limits)
 	stated := p.previous.ExtraDisk

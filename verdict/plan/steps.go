@@ -8,8 +8,12 @@ type StepKinds struct {
 	OtherRaises bool
 	// Commits is set if the plan has offsets: some must move, can be rewound or are due to expire.
 	Commits bool
-	// Moves is set if an offset must move before the consumers start. A rewind does not count.
+	// Moves is set if an offset that the group must read from has to move before the consumers start. A rewind does not count.
+	// The reason of an alert goes by it.
 	Moves bool
+	// Waits is set if any offset has to move first, and the words of a message go by it. OnlyForLeft is set with it if all those
+	// offsets are on topics that the group seems to have left.
+	Waits, OnlyForLeft bool
 	// OnlyBelowLogStart is set if all those offsets are below the log start. A consumer that runs moves past them by itself.
 	OnlyBelowLogStart bool
 	// Rewinds is set if a commit can lead the group back to records that it may have skipped.
@@ -28,7 +32,13 @@ func (k *StepKinds) Add(reason OffsetReason, usesEarliest bool) {
 	if reason.Moves() && !isHarmless {
 		k.OnlyBelowLogStart = reason == BelowLogStart && (k.OnlyBelowLogStart || !k.Moves)
 		k.Moves = true
+		k.addWait(false)
 	}
+}
+
+func (k *StepKinds) addWait(isOnLeftTopic bool) {
+	k.OnlyForLeft = isOnLeftTopic && (k.OnlyForLeft || !k.Waits)
+	k.Commits, k.Waits = true, true
 }
 
 // RaiseNeed says whether a group needs a higher retention on a topic. A higher value asks for more.
@@ -48,7 +58,7 @@ func (p *Planner) raiseNeeded(s *survey, t *topicSurvey) RaiseNeed {
 		return NoRaise
 	}
 	loss := t.nextLoss
-	if s.commits {
+	if s.commits && !s.kinds.OnlyForLeft {
 		loss = min(loss, t.lossIfStopped)
 	}
 	switch {
@@ -71,9 +81,8 @@ type Outline struct {
 
 // TopicOutline says which steps a plan has on one topic.
 type TopicOutline struct {
-	Need RaiseNeed
-	// Moves is set if an offset must move or can be rewound.
-	Moves bool
+	// IsInDemand is set if the outline has asked for a raise, and HasStep if the plan raises the topic or moves an offset there.
+	IsInDemand, HasStep bool
 }
 
 // Outline returns the outline of a group's plan, and adds the raises that it needs to wanted. readers are as for [Planner.Plan].
@@ -84,8 +93,13 @@ func (p *Planner) Outline(group string, readers []Reader, wanted Demands) Outlin
 	for i := range s.topics {
 		t := &s.topics[i]
 		need := p.raiseNeeded(s, t)
+		if t.seemsLeft { // Only the whole plan has this raise, which gets the disk space that all others leave.
+			s.kinds.OtherRaises = s.kinds.OtherRaises || need > LeftToProtect
+			p.lastOutline = append(p.lastOutline, TopicOutline{HasStep: need != NoRaise})
+			continue
+		}
 		wanted.add(t, need)
-		p.lastOutline = append(p.lastOutline, TopicOutline{need, t.moves})
+		p.lastOutline = append(p.lastOutline, TopicOutline{need > LeftToProtect, need != NoRaise || t.moves})
 	}
 	return Outline{s.kinds, s.unexpected, p.lastOutline}
 }

@@ -23,15 +23,16 @@ type survey struct {
 	unexpected bool
 	commits    bool // commits is set if some offset needs a commit, for which the consumers must be stopped.
 	// setsFirstOffset is set if offsets has a partition with NothingUnread. No message asks for that commit.
-	setsFirstOffset bool
-	neverJoined     bool
+	setsFirstOffset       bool
+	neverJoined, isBehind bool
 }
 
 // topicSurvey is the part of a survey for one topic.
 type topicSurvey struct {
 	Reader
-	// isCovered is set if the plan covers some partition, and isInUse if the group does not seem to have abandoned all those.
-	isCovered, isInUse bool
+	// isCovered is set if the plan covers the topic. isInUse is set unless the group seems retired on all partitions, and seemsLeft
+	// if it seems to have left them all.
+	isCovered, isInUse, seemsLeft bool
 	// moves is set if an offset must move or can be rewound.
 	moves bool
 	// hasOffset is set if the group has an offset on some partition, or the plan sets one.
@@ -57,11 +58,12 @@ func (p *Planner) survey(s *survey, group string, readers []Reader) {
 		t := topicSurvey{Reader: r, nextLoss: model.Forever, lossIfStopped: model.Forever, resumeBy: forecast.Never(), expiry: forecast.Never()}
 		firstOffset, firstOther := len(s.offsets), len(s.others)
 		p.pairs = p.report.AppendPairs(p.pairs[:0], r.From, r.To)
-		for i := range p.pairs {
-			if f := r.Requirement.Resume(&p.pairs[i]); isCovered(f) {
-				t.isCovered, t.isInUse = true, t.isInUse || !f.SeemsAbandoned
-				p.surveyPair(s, &t, f)
-			}
+		t.isCovered = r.Requirement.MayNeedAny(p.pairs)
+		t.seemsLeft = t.isCovered
+		for i := 0; i < len(p.pairs) && t.isCovered; i++ {
+			f := unread.Resume(&p.pairs[i])
+			t.isInUse, t.seemsLeft = t.isInUse || f.Guess == unread.InUse, t.seemsLeft && f.Guess == unread.Left
+			p.surveyPair(s, &t, f)
 		}
 		if until, isProtected := p.in.Changes.Extensions[r.Topic].Groups[group].Until.Get(); isProtected && t.isCovered {
 			t.resumeBy = earlierOrUnknown(t.resumeBy, model.Known(until)) // protect may restore the retention then.
@@ -74,12 +76,32 @@ func (p *Planner) survey(s *survey, group string, readers []Reader) {
 		if t.mayNeverCommit {
 			s.leaveToOperator(firstOffset, p.UsesEarliest(group, r.Topic))
 		}
+		p.noteWaits(s, &t, s.offsets[min(firstOffset, len(s.offsets)):])
 		s.topics = append(s.topics, t)
 	}
 	for topic := range p.rememberedToMove(group) {
 		s.kinds.Add(NoCommitYet, p.UsesEarliest(group, topic))
 	}
+	for topic, hasLeft := range p.in.Readers.RememberedWithUnread(p.snapshot, p.report.Remembered.Group(group)) {
+		if !p.UsesEarliest(group, topic) {
+			s.kinds.addWait(hasLeft)
+		}
+	}
 	p.addUnseenSkips(s, group, readers)
+}
+
+// noteWaits adds to the kinds of step whether the answer about the start is to wait for one of a topic's offsets.
+func (p *Planner) noteWaits(s *survey, t *topicSurvey, offsets []PlannedOffset) {
+	for _, o := range offsets {
+		isUndecided := o.Reason == NoCommitYet && (t.mayBeAssigned || t.mayNeverCommit)
+		if !o.Reason.Moves() || isUndecided || p.protectRestores(t.Pair(o.Partition), o.Reason) {
+			continue
+		}
+		if isHarmless := o.Reason.isHarmlessWithEarliest() && p.UsesEarliest(t.Group, t.Topic); !isHarmless {
+			s.kinds.addWait(t.seemsLeft)
+			return
+		}
+	}
 }
 
 // leaveToOperator keeps the plan from committing s.offsets[from:] unasked, because a consumer that never commits there would then
@@ -142,12 +164,10 @@ func findReader(readers []Reader, topic string) (int, bool) {
 	return slices.BinarySearchFunc(readers, topic, func(r Reader, topic string) int { return cmp.Compare(r.Topic, topic) })
 }
 
-// isCovered reports whether a plan covers a pair. Someone who asks for a group's plan means to start it.
-func isCovered(f unread.Resumption) bool { return f.Reason != unread.Exempt && f.Reason != unread.Left }
-
 // surveyPair adds the offset and the deadlines of one pair.
 func (p *Planner) surveyPair(s *survey, t *topicSurvey, f unread.Resumption) {
 	s.neverJoined = s.neverJoined || f.Standing.NeverJoined
+	s.isBehind = s.isBehind || f.Reason == unread.InUse && !f.KeepsUp()
 	t.isUnreadable = t.isUnreadable || p.restsOnFailedRead(f.Pair)
 	isBeyondEnd := f.Quality.Reason == model.Known(forecast.BeyondEnd)
 	t.isBeyondEnd = t.isBeyondEnd || isBeyondEnd
@@ -158,7 +178,7 @@ func (p *Planner) surveyPair(s *survey, t *topicSurvey, f unread.Resumption) {
 	isUnexpected := mayBeAssigned || o.Reason == "" && (startMaySkipUnconsumed(f) || isWarnedOf)
 	if isUnexpected {
 		o = p.firstOffsetOf(f.Pair)
-		s.unexpected = true
+		s.unexpected = s.unexpected || f.Guess != unread.Left
 	}
 	if mayBeAssigned {
 		o.DependsOnReset, t.mayBeAssigned = true, true
@@ -184,8 +204,8 @@ func (p *Planner) surveyPair(s *survey, t *topicSurvey, f unread.Resumption) {
 	case canReset(f.Pair):
 		s.offsets = append(s.offsets, o)
 		s.commits = s.commits || o.Reason != OffsetKept
-		// An alert's reason follows the polls, and so does what its message says about a start.
-		if !isUnexpected && !p.protectRestores(f.Key, polled) {
+		// An alert's reason follows the polls, and goes by what the group must read.
+		if !isUnexpected && f.Guess != unread.Left && !p.protectRestores(f.Key, polled) {
 			s.kinds.Add(polled, p.UsesEarliest(f.Key.Group, f.Key.Topic))
 		}
 		if o.Rewind.IsKnown() {
@@ -330,7 +350,7 @@ func (p *Planner) restsOnFailedRead(f *forecast.Pair) bool {
 // alert needs to warn yet. They count even if they look like markers, or if a commit seems to be on its way. Old records that
 // retention never deletes do not count, because the group may have begun after them on purpose.
 func startMaySkipUnconsumed(f unread.Resumption) bool {
-	getsPartition := canReset(f.Pair) && !f.Standing.NeverJoined && !f.Standing.Unsubscribed
+	getsPartition := canReset(f.Pair) && !f.Standing.NeverJoined
 	hasUnread := f.Unconsumed.Offsets.Or(0) > 0 && (f.Unconsumed.SeenArriving || f.Unconsumed.Deadline != forecast.Never())
 	return f.Reason == unread.Uncommitted && getsPartition && hasUnread
 }

@@ -117,30 +117,46 @@ func Reads(f *forecast.Pair) bool {
 	return f.Status.Expected() && !mayHaveReadAll
 }
 
-// Resumption is what a group reads of a partition once someone starts it.
+// Resumption is what a group reads of a partition once someone starts all its consumers.
 type Resumption struct {
-	// Pair is the forecast for a group that does not count as abandoned.
+	// Pair is the forecast for a group that does not count as retired.
 	*forecast.Pair
-	// Reason is InUse, Uncommitted, MayBeMarkers, Left or Exempt.
+	// Reason is InUse, Uncommitted or MayBeMarkers.
 	Reason Reason
-	// SeemsAbandoned is a guess, which may change only the words of a plan.
-	SeemsAbandoned bool
+	// Guess is InUse, Abandoned or Left. It may change only the order and the words of a plan.
+	Guess Reason
 }
 
 // Resume returns what a group reads of the partition of f once someone starts it.
-func (q Requirement) Resume(f *forecast.Pair) Resumption {
-	r := Resumption{Pair: f.IfStartedAgain(), SeemsAbandoned: f.Status == forecast.StatusAbandoned}
+func Resume(f *forecast.Pair) Resumption {
+	r := Resumption{Pair: f.IfStartedAgain()}
 	switch {
-	case q.Exempt():
-		r.Reason = Exempt
-	case r.Status.Retired():
-		r.Reason = Left
-	case r.Status == forecast.StatusNeverCommitted:
+	case f.Status == forecast.StatusLeft, f.Status.Retired() && f.Standing.Unsubscribed:
+		r.Guess = Left
+	case f.Status.Retired():
+		r.Guess = Abandoned
+	}
+	switch r.Status {
+	case forecast.StatusNeverCommitted:
 		r.Reason = Uncommitted
-	case r.Status == forecast.StatusRemainder:
+	case forecast.StatusRemainder:
 		r.Reason = MayBeMarkers
+	default:
+		r.Reason = InUse
 	}
 	return r
+}
+
+// MayNeedAny reports whether a group may need any record of a topic, now or later. pairs are its forecasts there. One that has
+// left the topic needs only those that it has not read.
+func (q Requirement) MayNeedAny(pairs []forecast.Pair) bool {
+	for i := 0; i < len(pairs) && !q.Exempt(); i++ {
+		f := &pairs[i]
+		if Resume(f).Guess != Left || max(f.Lag().Or(0), f.Unconsumed.Offsets.Or(0), f.ExpiredUnread().Or(0)) > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // MustReadPair reports whether a group must read the partition of f.

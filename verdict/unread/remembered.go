@@ -30,6 +30,22 @@ func (r Requirements) readsRemembered(s *model.Snapshot, group string, t *rememb
 	return exists && r.Of(s, group, t.Name).MustRead(t.Outlook.IsReader())
 }
 
+// RememberedWithUnread yields the existing topics on which a remembered group may need records, each with whether the group seems
+// to have left it. g may be nil.
+func (r Requirements) RememberedWithUnread(s *model.Snapshot, g *remembered.Group) iter.Seq2[string, bool] {
+	return func(yield func(string, bool) bool) {
+		if g == nil || !s.WatchesGroup(g.Name) {
+			return
+		}
+		for i := range g.Topics {
+			t := &g.Topics[i]
+			if t.Unread(s) > 0 && !r.Of(s, g.Name, t.Name).Exempt() && !yield(t.Name, t.Outlook == remembered.HasLeft) {
+				return
+			}
+		}
+	}
+}
+
 // RememberedOn returns the groups that have no forecast on a topic because their offsets are gone, and that may return for
 // unread records. A group may be listed twice.
 func (r Requirements) RememberedOn(s *model.Snapshot, report *forecast.Report, topic string) (groups []string) {

@@ -20,8 +20,15 @@ func (m *draft) advise(d *verdict.Decision) {
 		m.advice = append(m.advice, sentence{caution, undone})
 	}
 	m.instead = sentence{loss, sentences(weeklyJobAdvice(plan), retirementAdvice(plan.Retirement))}
+	if successor := d.Evidence.Successor; successor != "" {
+		m.advice = append(m.advice, sentence{essential, successorAdvice(successor)})
+		m.instead = sentence{}
+	}
 	m.adviseOnGroup(d)
-	if plan.InGroup.Moves && d.Risk != verdict.Skipped {
+	switch mustWait := plan.InGroup.Waits && !plan.InGroup.OnlyForLeft && d.Risk != verdict.Skipped; {
+	case mustWait && d.Several != nil:
+		m.prohibition = sentence{essential, "Do " + m.notBeforePlan()}
+	case mustWait:
 		m.advice = append(m.advice, sentence{essential, "Do " + m.notBeforePlan()})
 	}
 	if needsRecover(plan) {
@@ -89,6 +96,12 @@ func (m *draft) adviseOnGroup(d *verdict.Decision) {
 	}
 }
 
+// successorAdvice names a new group ID. The steps of the message are for the old one.
+func successorAdvice(successor string) string {
+	return "The new group ID " + human.Escape(successor) + " has taken over, and was not seen to read this backlog. " +
+		"If the backlog is not needed, delete this old group. Otherwise run consumers under its ID."
+}
+
 func visitorAdvice(r verdict.Retirement) string {
 	retire := "set required: false."
 	if r == verdict.RetireByEither {
@@ -99,7 +112,7 @@ func visitorAdvice(r verdict.Retirement) string {
 
 // checkpointAdvice goes with a reset that the consumer may ignore, from the advice to run it until the group's next commit.
 func checkpointAdvice(d *verdict.Decision) string {
-	movesOffsets := d.Plan.InGroup.Moves || advisesRewind(d)
+	movesOffsets := d.Plan.InGroup.Waits || advisesRewind(d)
 	if d.Evidence.ResetUnproven || d.Evidence.NeverJoined && movesOffsets {
 		return CheckpointNote
 	}
@@ -138,13 +151,13 @@ func endOfSkipAlert(d *verdict.Decision) string {
 // rewindAdvice is endOfSkipAlert, and introduces the steps for a group that has not read those records.
 func (m *draft) rewindAdvice(d *verdict.Decision) string {
 	var before, otherwise string
-	if d.Plan.InGroup.Moves {
+	if d.Plan.InGroup.Waits {
 		before = "Do " + m.notBeforePlan()
 	}
 	switch {
 	case !advisesRewind(d):
 		otherwise = "Otherwise see the runbook."
-	case d.Plan.InGroup.Moves:
+	case d.Plan.InGroup.Waits:
 		otherwise = "Otherwise:"
 	default:
 		otherwise = "Otherwise, do " + m.notBeforePlan()

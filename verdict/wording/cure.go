@@ -51,7 +51,9 @@ func mustRunToKeepOffsets(d *verdict.Decision) bool {
 func (m *draft) addCure(d *verdict.Decision, c cure, surge string) {
 	var start, caution string
 	switch {
-	case c.toStart == "" || d.Plan.InGroup.Moves:
+	case c.toStart != "" && d.Plan.InGroup.OnlyForLeft:
+		start = "Once its offsets are set or deleted on the topics that it seems to have left, start " + c.toStart
+	case c.toStart == "" || d.Plan.InGroup.Waits:
 	case d.Threat.Expiry.IsUndated:
 		start = m.refer.startUnlessExpired + c.toStart
 	case mayNeedResetLater(d):

@@ -29,6 +29,8 @@ type sentence struct {
 // draft has the sentences and the commands for a decision, before any are left out.
 type draft struct {
 	why, what, advice []sentence
+	// prohibition follows the headline of a message about a whole group, which is too long to have it with the advice.
+	prohibition sentence
 	// raise is the step that raises the retention, or is empty.
 	raise Step
 	// commands are the further steps with a command, and afterwards those without one. instead stands after them all.

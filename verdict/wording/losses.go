@@ -71,6 +71,8 @@ func jumpCauseText(jump *verdict.Jump) string {
 		return "Its committed offset was beyond the log end, as after a migration."
 	case jump.AfterExpiry:
 		return "Its offsets had reached their expiry."
+	case jump.OnAddedPartition:
+		return "Partitions were added, and had records before its consumers found them."
 	}
 	return ""
 }

@@ -10,7 +10,7 @@ const MaxMessage = 1000
 func Message(d *verdict.Decision, login Login) string {
 	m := draftOf(d, &inMessage)
 	prose := make([]sentence, 0, 32) // The constant capacity keeps the slice on the stack.
-	for _, part := range [][]sentence{{{essential, headline(d)}}, m.why, m.what, {{answer, pagingText(d.Paging)}}, m.advice} {
+	for _, part := range [][]sentence{{{essential, headline(d)}, m.prohibition}, m.why, m.what, {{answer, pagingText(d.Paging)}}, m.advice} {
 		prose = append(prose, part...)
 	}
 	ending := func(least importance) string { return m.steps(least).WithLogin(login).MessageSuffix() }

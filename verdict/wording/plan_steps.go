@@ -74,6 +74,9 @@ func PlanCautions(p verdict.GroupPlan) (cautions []string) {
 		cautions = append(cautions, "This plan is partial. "+GapText(&p, gap))
 	}
 	cautions = append(cautions, undoneInPlan(&p)...)
+	if len(p.SeemsLeft) > 0 {
+		cautions = append(cautions, seemsLeftText(&p))
+	}
 	if p.SeemsAbandoned {
 		return append(cautions, "The group seems abandoned. Follow these steps only if it must read again.")
 	}
@@ -81,6 +84,12 @@ func PlanCautions(p verdict.GroupPlan) (cautions []string) {
 		return append(cautions, visitorAdvice(p.Causes[0].Decision.Plan.Retirement))
 	}
 	return cautions
+}
+
+// seemsLeftText says why a plan has topics that its group does not read at present, and how to drop them.
+func seemsLeftText(p *verdict.GroupPlan) string {
+	return "The group seems to have left " + topicList(p.SeemsLeft) + " with unread records, as it does when one listener dies. " +
+		"To drop a topic from this plan, delete the group's offsets there, or set required: false for it."
 }
 
 func raiseSteps(p *verdict.GroupPlan) []PlanStep {
@@ -106,11 +115,14 @@ func notRaisedSteps(p *verdict.GroupPlan) (steps []PlanStep) {
 
 func raisesNote(raises []plan.PlannedRaise) string {
 	var extraDisk model.Bytes
-	var shrunk, protected []string
+	var shrunk, protected, unsized []string
 	knowsDisks := true
 	for _, r := range raises {
 		extraDisk = model.Sum(extraDisk, r.ExtraDisk)
-		knowsDisks = knowsDisks && r.DiskKnown
+		knowsDisks = knowsDisks && (r.DiskKnown || r.SizeUnknown)
+		if r.SizeUnknown {
+			unsized = append(unsized, r.Topic())
+		}
 		if r.Shrunk {
 			shrunk = append(shrunk, r.Topic())
 		}
@@ -128,6 +140,9 @@ func raisesNote(raises []plan.PlannedRaise) string {
 	note := "Unless a value is already higher, raise the retention of " + what + "."
 	if len(shrunk) > 0 {
 		note += " The disks have room for only a part of what is needed on " + topicList(shrunk) + "."
+	}
+	if len(unsized) > 0 {
+		note += " The size of " + topicList(unsized) + " is unknown, so check the disks first."
 	}
 	if !knowsDisks {
 		note += " The free disk space is unknown, so check that first."

@@ -25,7 +25,7 @@ func TestMessageFollowsTheKindsOfStepInThePlan(t *testing.T) {
 		"a skip":                    {verdict.Skipped, rewinds, true, []string{"Otherwise, do " + wait, rewind}, []string{start}},
 		"a skip that is too old":    {verdict.Skipped, plan.StepKinds{}, true, []string{"see the runbook"}, []string{wait, command}},
 		"a skip and an offset to move": {
-			verdict.Skipped, plan.StepKinds{Commits: true, Rewinds: true, Moves: true}, true, []string{doNotStart + " If it has read", rewind}, nil,
+			verdict.Skipped, plan.StepKinds{Commits: true, Rewinds: true, Moves: true, Waits: true}, true, []string{doNotStart + " If it has read", rewind}, nil,
 		},
 	} {
 		d := lossAfterLowering()
@@ -51,7 +51,7 @@ func TestLongNamesCostNoStep(t *testing.T) {
 			for _, moves := range []bool{false, true} {
 				d := lossAfterLowering()
 				d.Cause, d.Risk, d.Threat.Jump, d.Evidence.HasMembers = cause, risk, &verdict.Jump{}, true
-				d.Plan.InGroup = plan.StepKinds{Commits: true, Rewinds: true, Moves: moves, OnlyBelowLogStart: moves, OnSidecars: true}
+				d.Plan.InGroup = plan.StepKinds{Commits: true, Rewinds: true, Moves: moves, Waits: moves, OnlyBelowLogStart: moves, OnSidecars: true}
 				d.Plan.Retirement, d.Plan.HeldTopic = verdict.NotRetired, longTopic
 				if risk == verdict.OffsetsExpire && !moves {
 					d.Plan.Offsets = verdict.SaveOffsets

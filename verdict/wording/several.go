@@ -52,7 +52,7 @@ func (m *draft) adviseWithoutFigures(d *verdict.Decision) {
 		m.advice = []sentence{{essential, StepsAreOnPage}}
 		return
 	}
-	m.advice, m.commands = []sentence{{essential, "Do " + m.notBeforePlan()}}, Steps{m.recoverStep(d)}
+	m.prohibition, m.commands = sentence{essential, "Do " + m.notBeforePlan()}, Steps{m.recoverStep(d)}
 }
 
 // namedTopicsText names the first topics. It returns "" if the most urgent one is the only one.

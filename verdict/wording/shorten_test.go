@@ -12,7 +12,7 @@ import (
 
 var longGroup, longTopic = strings.Repeat("g", 40), strings.Repeat("t", 40)
 
-var movesAnOffset = plan.StepKinds{Commits: true, Moves: true, OnlyBelowLogStart: true}
+var movesAnOffset = plan.StepKinds{Commits: true, Moves: true, Waits: true, OnlyBelowLogStart: true}
 
 // lossAfterLowering returns the decision for a stopped group with long names, whose retention.bytes was just lowered.
 func lossAfterLowering() *verdict.Decision {

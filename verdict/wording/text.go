@@ -78,7 +78,7 @@ func textOf(d *verdict.Decision, refer *references) verdict.Text {
 		return *d.Saved
 	}
 	m := draftOf(d, refer)
-	t := verdict.Text{Why: join(m.why, background), What: join(m.what, background), Advice: join(m.advice, background)}
+	t := verdict.Text{Why: join(m.why, background), What: join(m.what, background), Advice: sentences(m.prohibition.text, join(m.advice, background))}
 	steps := m.steps(background)
 	t.Command, t.Notes = steps.Commands(), steps.Notes()
 	if raise := messageRaise(&d.Plan); raise != nil {

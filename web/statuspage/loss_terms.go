@@ -24,6 +24,8 @@ var doubtTerms = map[losses.Doubt]term{
 		"If it did not, its consumers have logged an offset reset."},
 	losses.DoubtNeverCommitted: {"Never committed", "The group has never committed on this topic. " +
 		"It has missed them, unless its consumers read without committing."},
+	losses.DoubtMarkers: {"Perhaps markers", "They may have been transaction markers or aborted records. " +
+		"If the topic has no transactions, the group has missed them."},
 	losses.DoubtReadOrSkipped: {"Possibly skipped", "Treat them as skipped, unless the consumer's log shows that it resumed early enough to read them."},
 	losses.DoubtResetUnproven: {"Reset not confirmed", "A tool may have reset the group. A job with its own checkpoint ignores that, " +
 		"and has skipped them unless its auto.offset.reset is earliest. Any other consumer has read them."},

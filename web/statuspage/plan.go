@@ -74,7 +74,8 @@ func (s scene) planOf(group string, summary line) *planText {
 			Kind: step.Kind, Note: step.Note, Block: commandBlock{"step-" + id, step.Commands}, Change: patchesOf(id, step.Strimzi),
 		})
 	}
-	needsNothing := len(text.Steps) == 1 && groupPlan.HasMembers && answer == plan.StartSafe
+	needsNoStart := groupPlan.HasMembers || groupPlan.KeepsUp && len(groupPlan.Causes) == 0
+	needsNothing := len(text.Steps) == 1 && needsNoStart && answer == plan.StartSafe
 	if needsNothing {
 		return nil
 	}

@@ -96,6 +96,33 @@ func TestPageSaysWhenToStartOnceNoOffsetMustMove(t *testing.T) {
 	})
 }
 
+func TestAGroupThatKeepsUpWithoutMembersHasNothingToDo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := exportertest.NewRig(t, 30*time.Second, time.Now, func(now model.Instant) *model.Snapshot {
+			s := exportertest.HealthyCluster(now)
+			group := s.Groups["billing"]
+			group.State, group.ProtocolType, group.Members = "Empty", "", []model.Member{}
+			s.Groups["billing"] = group
+			return s
+		})
+		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
+			report := exportertest.SimpleReport(s, now)
+			for i := range report.Pairs {
+				f := &report.Pairs[i]
+				f.State, f.AtItsRate = model.Known(forecast.CaughtUp), forecast.Loss{At: model.Known(model.Forever)}
+				f.IfStopped.At, f.IfStopped.Floor = model.Known(now.Add(24*hour)), model.Known(now.Add(24*hour))
+			}
+			return report
+		}
+		r.Start()
+		synctest.Wait()
+		page := r.Get(billingPage).Body.String()
+		if !strings.Contains(page, "orders") || planSection(page) != "" {
+			t.Errorf("the page lacks the topic, or has steps: %s", planSection(page))
+		}
+	})
+}
+
 func TestPartialPlanCallsNoStartSafe(t *testing.T) {
 	plan := planSection(pagesAfter(t, engine.Result{}, hour/10)(billingPage))
 	says(t, plan, 1, "This plan is partial.", "It is unknown whether a ")

@@ -38,6 +38,8 @@ const (
 	keyOffsetsRetention = "offsets.retention.minutes"
 	keyOffsetsCheck     = "offsets.retention.check.interval.ms"
 	keyInitialDelay     = "log.initial.task.delay.ms"
+	keyTransactionTime  = "transaction.max.timeout.ms"
+	keyTwoPhaseCommit   = "transaction.two.phase.commit.enable"
 	keyRemoteTask       = "remote.log.manager.task.interval.ms"
 )
 
@@ -52,8 +54,10 @@ func TopicConfigNames() []string {
 
 // BrokerConfigNames returns the configs to request for a broker.
 func BrokerConfigNames() []string {
-	return append([]string{keyCheckInterval, keyCleanerBackoff, keyOffsetsRetention, keyOffsetsCheck, keyInitialDelay, keyRemoteTask},
-		vendorConfigNames(kmsg.ConfigResourceTypeBroker)...)
+	return append([]string{
+		keyCheckInterval, keyCleanerBackoff, keyOffsetsRetention, keyOffsetsCheck, keyInitialDelay, keyRemoteTask, keyTransactionTime,
+		keyTwoPhaseCommit,
+	}, vendorConfigNames(kmsg.ConfigResourceTypeBroker)...)
 }
 
 // Configs holds the configs of one topic or broker. There are too few to be worth indexing.
@@ -212,6 +216,9 @@ func (c Configs) BrokerSettings() (model.BrokerSettings, error) {
 		OffsetsCheck:     model.Millis(r.required(keyOffsetsCheck)),
 		InitialTaskDelay: model.Millis(r.optional(keyInitialDelay, defaultInitialDelay)),
 		RemoteTaskMs:     model.Millis(r.optional(keyRemoteTask, defaultRemoteTask)),
+	}
+	if c.get(keyTwoPhaseCommit).text != "true" {
+		s.LongestTransaction = model.Millis(r.optional(keyTransactionTime, 0))
 	}
 	return s, r.err
 }

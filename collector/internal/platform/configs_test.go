@@ -117,3 +117,21 @@ func TestNullConfigValuesAreSkipped(t *testing.T) {
 		t.Errorf("have %v", got)
 	}
 }
+
+func TestATransactionHasNoLimitIfThatIsUnreadableOrTwoPhaseCommitIsOn(t *testing.T) {
+	base := map[string]string{
+		keyCheckInterval: "300000", keyCleanerBackoff: "15000", keyOffsetsRetention: "10080", keyOffsetsCheck: "600000", keyTransactionTime: "900000",
+	}
+	for name, test := range map[string]struct {
+		changes map[string]string
+		want    model.Millis
+	}{
+		"the default":      {map[string]string{keyTwoPhaseCommit: "false"}, 900_000},
+		"unreadable":       {map[string]string{keyTransactionTime: ""}, 0},
+		"two-phase commit": {map[string]string{keyTwoPhaseCommit: "true"}, 0},
+	} {
+		if got, err := configsWith(base, test.changes).BrokerSettings(); err != nil || got.LongestTransaction != test.want {
+			t.Errorf("%s: have %d and %v, want %d", name, got.LongestTransaction, err, test.want)
+		}
+	}
+}

@@ -108,6 +108,17 @@ func (r *runs) advance(at model.Instant) {
 	newest.advances = min(newest.advances+1, math.MaxInt32-1)
 }
 
+// finish takes a poll at which the members have left with nothing to read. On a quiet log, a whole run may have had one commit
+// or none. watchedFrom is the start of the run if no commit was ever seen.
+func (r *runs) finish(watchedFrom, at model.Instant) {
+	if len(*r) == 0 {
+		r.add(run{start: watchedFrom})
+	}
+	if newest := &(*r)[len(*r)-1]; newest.advances < 2 {
+		newest.length, newest.advances = int32(min(at.Sub(newest.start), math.MaxInt32)), 2
+	}
+}
+
 // forgetOffsets drops the offsets at which the runs began. It must be called after any jump of the committed offset, or
 // RunRate would count that jump as records read.
 func (r runs) forgetOffsets() {

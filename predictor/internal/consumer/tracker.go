@@ -170,6 +170,10 @@ func (t *Tracker) Observe(log *history.Log, bases *segments.Bases, r Reading) {
 		t.rewoundAt = 0
 	}
 	t.restored = false
+	if hasJustFinished := r.NoMembers && !t.membersLeft && !firstPoll && r.Lag <= 0; hasJustFinished {
+		t.runs.finish(t.offsets.begin, r.At)
+		t.finished = true
+	}
 	if advanced || r.NoMembers {
 		t.membersLeft = r.NoMembers
 	}

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"maps"
 	"reflect"
+	"regexp"
 	"slices"
 
 	"kafka-retention-exporter/model"
@@ -35,6 +36,9 @@ type Groups struct {
 	shard           model.Shard
 	// These hold Uncommitted, WaitingTopics and FormerTopics for the few groups in all that have such topics.
 	uncommitted, waiting, former map[string][]string
+	// patterns has the last model.Group.Pattern of the groups that had one. topics are those of the previous poll.
+	patterns map[string]*regexp.Regexp
+	topics   map[string]model.Topic
 }
 
 // group is what polls have seen of one consumer group. A time of 0 means that no poll has seen the event.
@@ -75,6 +79,7 @@ func NewGroups() *Groups {
 	return &Groups{
 		all: map[string]*group{}, saved: map[string]checkpoint.Group{},
 		uncommitted: map[string][]string{}, waiting: map[string][]string{}, former: map[string][]string{},
+		patterns: map[string]*regexp.Regexp{},
 	}
 }
 
@@ -102,6 +107,7 @@ func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func(sel
 		}
 		gs.observeListed(g, &listed, s.Started)
 	}
+	gs.followPatterns(s.Topics)
 	if ListedAll(s) {
 		gs.listedAt = s.Started
 	}
@@ -168,6 +174,7 @@ func (gs *Groups) add(name string, g *group) {
 	setTopics(gs.uncommitted, name, gs.saved[name].Uncommitted)
 	setTopics(gs.waiting, name, gs.saved[name].Waiting)
 	setTopics(gs.former, name, gs.saved[name].Former)
+	gs.restorePattern(name, gs.saved[name].Pattern)
 	delete(gs.saved, name)
 	gs.all[name] = g
 	gs.sorted = nil
@@ -246,6 +253,7 @@ func (gs *Groups) dropUnlisted(s *model.Snapshot, poll model.Millis) {
 	maps.DeleteFunc(gs.uncommitted, isUntracked)
 	maps.DeleteFunc(gs.waiting, isUntracked)
 	maps.DeleteFunc(gs.former, isUntracked)
+	maps.DeleteFunc(gs.patterns, func(name string, _ *regexp.Regexp) bool { return gs.all[name] == nil })
 	if len(gs.all) < len(gs.sorted) {
 		gs.sorted = nil
 	}
@@ -466,6 +474,9 @@ func (gs *Groups) Save(commits map[string][]Commit) []checkpoint.Group {
 		c := checkpoint.Group{Group: name, Busy: g.lastMembersAt.Or(0), Emptied: g.emptiedAt, Began: g.createdAt, Gone: g.expiredAt}
 		c.New, c.Uncommitted, c.Former = gs.IsNewConsumer(name), gs.uncommitted[name], gs.former[name]
 		c.Waiting = gs.waiting[name]
+		if pattern := gs.patterns[name]; pattern != nil {
+			c.Pattern = pattern.String()
+		}
 		if !g.canExpire() {
 			c.Expires = model.Forever
 		} else if gs.policy.retention > 0 && len(commits[name]) > 0 {

@@ -2,6 +2,7 @@ package expiry
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 
 	"kafka-retention-exporter/model"
@@ -19,6 +20,7 @@ func (gs *Groups) observeSubscription(g *model.Group) {
 		}
 	}
 	if g.HasMembers() && len(g.Subscribed) > 0 {
+		gs.setPattern(g.Name, g.Pattern)
 		for topic := range g.Subscribed {
 			addIfUncommitted(topic)
 		}
@@ -40,6 +42,48 @@ func (gs *Groups) observeSubscription(g *model.Group) {
 			return hasLeft || len(g.Offsets.Topic(topic)) > 0
 		}
 		setTopics(gs.former, g.Name, slices.DeleteFunc(slices.Clone(former), isSettled))
+	}
+}
+
+// restorePattern takes the text of a pattern from a checkpoint, which is empty if the group had none.
+func (gs *Groups) restorePattern(name, text string) {
+	if text != "" {
+		pattern, _ := regexp.Compile(text) // A damaged one is nil.
+		gs.setPattern(name, pattern)
+	}
+}
+
+func (gs *Groups) setPattern(name string, pattern *regexp.Regexp) {
+	if pattern == nil {
+		delete(gs.patterns, name)
+	} else {
+		gs.patterns[name] = pattern
+	}
+}
+
+// followPatterns adds each new topic to Uncommitted, for the stopped groups whose last pattern matches it.
+func (gs *Groups) followPatterns(topics map[string]model.Topic) {
+	previous := gs.topics
+	gs.topics = topics
+	if len(gs.patterns) == 0 {
+		return
+	}
+	var created []string
+	for topic := range topics {
+		if _, existed := previous[topic]; !existed {
+			created = append(created, topic)
+		}
+	}
+	for name, pattern := range gs.patterns {
+		listed := &gs.all[name].listed
+		if len(created) == 0 || listed.HasMembers() {
+			continue
+		}
+		for _, topic := range created {
+			if pattern.MatchString(topic) && len(listed.Offsets.Topic(topic)) == 0 {
+				addTopic(gs.uncommitted, name, topic)
+			}
+		}
 	}
 }
 

@@ -35,10 +35,10 @@ type GroupActivity struct {
 	pairs     []topicActivity
 }
 
-// topicActivity points to the Activity inside one Pair, and names the pair's topic.
+// topicActivity is a Pair with its topic.
 type topicActivity struct {
-	topic    string
-	activity *Activity
+	topic string
+	*Pair
 }
 
 // Add adds the evidence on whether the group still uses q's offset. q must have observed the poll. It ignores a pair
@@ -55,7 +55,7 @@ func (s *GroupActivity) Add(q *Pair, poll *Poll) {
 	if q.activity.FoundLost && poll.Partition.Log().End()-q.offset > maxRemainder {
 		s.foundLost = true
 	}
-	s.pairs = append(s.pairs, topicActivity{poll.Key.Topic, &q.activity})
+	s.pairs = append(s.pairs, topicActivity{poll.Key.Topic, q})
 }
 
 // Unsubscribed reports whether a group has members and none of them subscribes to the topic.
@@ -63,14 +63,21 @@ func Unsubscribed(g *model.Group, topic string) bool {
 	return g.HasMembers() && g.Subscribed != nil && !g.Subscribed[topic]
 }
 
-// Apply decides for each added pair whether group g has stopped reading its topic (Left) or is out of use altogether
+// Apply decides for each added pair whether poll.Group has stopped reading its topic (Left) or is out of use altogether
 // (Abandoned). It then empties s for the next group. One offset that was below the log start when first seen
 // (FoundLost) makes a whole inactive group abandoned: otherwise its partitions would page one by one as retention
 // reaches them.
-func (s *GroupActivity) Apply(g *model.Group) {
+func (s *GroupActivity) Apply(poll *Poll) {
+	g, now := poll.Group, poll.Snapshot.Started
+	for i := 0; i < len(s.pairs) && !g.HasMembers(); i++ {
+		s.pairs[i].undoLeaving(poll)
+	}
 	unused := s.unusedTopics()
 	for _, pair := range s.pairs {
-		a := pair.activity
+		a := &pair.activity
+		if hasRunOn := poll.PreviousRead > poll.Absence.Empty; hasRunOn && !a.Left && Unsubscribed(g, pair.topic) {
+			pair.editRare().leftAt = now
+		}
 		switch {
 		case g.HasMembers() && g.Subscribed != nil: // The subscriptions show which topics the group uses.
 			*a = Activity{Left: Unsubscribed(g, pair.topic)}
@@ -84,6 +91,17 @@ func (s *GroupActivity) Apply(g *model.Group) {
 		}
 	}
 	*s = GroupActivity{pairs: s.pairs[:0]}
+}
+
+// undoLeaving takes a poll that shows no members. If the last of them went soon after the group had left the topic, its consumers
+// have only stopped one by one.
+func (q *Pair) undoLeaving(poll *Poll) {
+	leftAt := q.rare().leftAt
+	if leftAt == 0 {
+		return
+	}
+	q.activity.Left = q.activity.Left && poll.PreviousRead.Sub(leftAt) > longestShutdown
+	q.uncommon.leftAt = 0
 }
 
 // unusedTopics returns the topics that the group no longer seems to read. Such a topic has a partition that the group
@@ -100,7 +118,7 @@ func (s *GroupActivity) unusedTopics() (unused map[string]bool) {
 		}
 	}
 	for _, pair := range s.pairs {
-		inUse := *pair.activity == Activity{}
+		inUse := pair.activity == Activity{}
 		if inUse {
 			delete(unused, pair.topic)
 		}

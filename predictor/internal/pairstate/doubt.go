@@ -48,6 +48,20 @@ func (q *Pair) noteDoubt(c *nextCommit) {
 	q.editRare().possibleSkip = new(doubt)
 }
 
+// noteOlderRecords puts the offsets before a first commit in doubt, if they were there while the group was stopped, and no poll
+// has seen them arrive.
+func (q *Pair) noteOlderRecords(c *nextCommit) {
+	from, isFirstCommit := c.poll.UnreadFrom.Get()
+	stoppedAt := c.poll.Absence.Empty
+	if !isFirstCommit || stoppedAt == 0 || !c.poll.Absence.HadMembers || q.state != noOffset || isByOperator(c.poll, c.Commit) {
+		return
+	}
+	hasReadBacklog := c.followsRecord() && c.Offset <= c.endAt(stoppedAt)
+	if to := min(c.Offset, c.endAt(stoppedAt)); to > from && !hasReadBacklog {
+		q.editRare().possibleSkip = &Loss{At: c.poll.Snapshot.At, From: from, To: from, JumpedTo: c.Offset, Inferred: true}
+	}
+}
+
 // mayHaveMissedArrivals reports whether a group had no backlog before a long gap in the polls, and may have started without an
 // offset during that gap. It has then skipped what had arrived, unless its auto.offset.reset is earliest.
 func (q *Pair) mayHaveMissedArrivals(c *nextCommit, firstReadable model.Offset) bool {

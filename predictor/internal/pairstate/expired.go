@@ -75,25 +75,30 @@ func (q *Pair) Unfollowed() bool { return q.rare().unfollowed }
 // group that must read the topic or has returned, because most others are retired.
 func (q *Pair) DeletedSinceExpiry(log *history.Log, hasReturned bool, now model.Instant) []Loss {
 	next := q.remainder.NextToRead(q.offset)
+	if mayBeMarker := log.Start()-next == 1 && !q.hasSkippedMarkers(); mayBeMarker {
+		next = log.Start()
+	}
 	from := max(next, q.counter.countedUpTo)
-	mayBeMarker := log.Start()-next == 1 && !q.hasSkippedMarkers()
 	// An offset may only be missing from a few responses, while its group reads on.
-	hasStopped := q.longRemoved(log, now) || q.counter.BelowLogStart() && !q.Cleared()
-	if log.Start() <= from || mayBeMarker || !hasStopped {
+	if hasStopped := q.longRemoved(log, now) || q.counter.BelowLogStart() && !q.Cleared(); !hasStopped {
 		return nil
+	}
+	var inDoubt []Loss
+	if first, to := q.remainder.FirstRecord(q.offset), min(next, log.Start()); first < to {
+		inDoubt = q.describe(Loss{At: now, From: first, To: to, MayBeMarkers: true})
+	}
+	if log.Start() <= from {
+		return inDoubt
 	}
 	loss := Loss{
 		At: now, From: from, To: log.Start(), Lost: log.Start() - from,
 		Inferred: !q.counter.BelowLogStart(), Expired: !q.Cleared(), Uncounted: !q.Required() && !hasReturned,
 	}
-	if from == next && from-q.offset > maxMarkers {
-		loss.Presumed = from - q.offset
-	}
 	if loss.Uncounted {
-		return q.describe(loss)
+		return append(inDoubt, q.describe(loss)...)
 	}
 	q.counter.markCountedUpTo(loss.To)
-	return q.countLoss(loss)
+	return append(inDoubt, q.countLoss(loss)...)
 }
 
 // lastIdleAt returns the time of the last earlier poll at which no member of the group was consuming the topic, or 0 if

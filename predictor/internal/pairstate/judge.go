@@ -78,6 +78,7 @@ func (q *Pair) judgeCommit(poll *Poll) []Loss {
 	if c.Offset > c.stoodAt && !q.noteSkip(&c) {
 		q.noteDoubt(&c)
 	}
+	q.noteOlderRecords(&c)
 	q.noteToolReset(&c)
 	if !isReturn {
 		return nil
@@ -106,7 +107,8 @@ func (q *Pair) isReturn(c *nextCommit) bool {
 	case ifLongRemoved:
 		return !poll.Retired && q.longRemoved(c.log, poll.Snapshot.Started)
 	case ifRequired:
-		hasLostThere := q.SawArrival() && q.counter.Lost > 0 && q.offset < c.log.Start() // The counter also has the losses on an earlier topic.
+		hasNotRead := q.counter.Lost > 0 || q.isSetByTool(c) // The counter also has the losses on an earlier topic.
+		hasLostThere := q.SawArrival() && hasNotRead && q.offset < c.log.Start()
 		// A group that merely picks up an added partition must not page for where it begins.
 		wasRunning := q.Appeared() && q.startBefore(poll, c.why, q.offset) == inUnknownOrder
 		return (q.Required() && !wasRunning || hasLostThere) && q.lastIdleAt(poll) != 0

@@ -18,8 +18,10 @@ type Loss struct {
 	Skipped  model.Offset  // Skipped is how many offsets from To on the group jumped over.
 	JumpedTo model.Offset  // JumpedTo is the first commit after the jump. Without Skipped, the offsets up to it are only in doubt.
 	FromTime model.Instant // FromTime is the timestamp of a record at or before From, or 0 if unknown.
-	// Presumed is how many offsets just before From were taken for markers when they were deleted, but may have been records.
-	Presumed model.Offset
+	// AddedAfter is set, with StartUnseen, if a running consumer has found an added partition. It is a time before its creation.
+	AddedAfter model.Instant
+	// MayBeMarkers is set if the deleted offsets may have been transaction markers or aborted records, so that Lost is 0.
+	MayBeMarkers bool
 	// The loss is inferred from a jump of the committed offset, which no poll saw below the log start.
 	Inferred bool
 	// The group may have read the Skipped offsets after all, so they are not added to the skip counter.
@@ -154,7 +156,7 @@ func (q *Pair) Doubt(part *logstate.Partition, next model.Offset) Doubt {
 	}
 	// Exactly one offset was deleted. The records after it still get a forecast if it is known to be a transaction
 	// marker, or if the group must read the topic (Required).
-	if markerBelowStart(part).Or(false) || q.Required() {
+	if markerBelowStart(part).Or(false) || q.Required() || q.HasLoneRecord() {
 		return NoDoubt
 	}
 	return MaybeMarker

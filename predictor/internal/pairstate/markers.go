@@ -1,6 +1,8 @@
 package pairstate
 
 import (
+	"cmp"
+
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/logstate"
@@ -38,7 +40,7 @@ func (q *Pair) Markers(part *logstate.Partition, hasMember bool) Markers {
 	switch {
 	case isExact && q.SlowestOffset(log) >= endOfRecords:
 		return SeenMarkers
-	case isExact || !q.standsAtPossibleMarkers(log):
+	case isExact || q.HasLoneRecord() || !q.standsAtPossibleMarkers(log):
 		return NoMarkers
 	case hasMember || q.rare().markerStays.Count >= provingStays:
 		return LikelyMarkers
@@ -67,6 +69,65 @@ func (q *Pair) standsAtPossibleMarkers(log *history.Log) bool {
 	_, lastReadBelow := log.Times().Newest(q.offset - 1)
 	areDated := newestAtLeast.IsKnown() && lastReadBelow.IsKnown()
 	return !areDated || newestAtLeast.Or(0).Sub(lastReadBelow.Or(0)) <= markerDelay
+}
+
+// HasLoneRecord reports whether one of the pair's few unread offsets is known to be a record, because it came alone.
+func (q *Pair) HasLoneRecord() bool { return q.remainder != nil && q.remainder.HasLoneRecord }
+
+// hasLoneRecord reports whether some offset from first on came so long before and after any other that it is a record. Kafka
+// ends a transaction only some time after its timeout, so that must be twice the longest timeout.
+func hasLoneRecord(poll *Poll, first model.Offset, now model.Instant) bool {
+	ends := poll.Partition.Log().HighWatermarks()
+	firstPolled, firstEnd, _ := ends.First()
+	for offset := max(int64(first), firstEnd); offset < int64(poll.Partition.Log().End()); offset++ {
+		previousBy, _ := ends.Passed(offset)
+		cameAfter, _ := ends.Before(offset + 1)
+		cameBy, sawArrival := ends.Passed(offset + 1)
+		nextAfter, hasNext := ends.Before(offset + 2)
+		if !hasNext {
+			nextAfter, _ = poll.Partition.Log().EndRead().At()
+		}
+		pause := min(cameAfter.Sub(max(previousBy, firstPolled)), min(now, nextAfter).Sub(cameBy))
+		if sawArrival && pause > 0 && pause/2 > longestTransaction(poll.Snapshot) {
+			return true
+		}
+	}
+	return false
+}
+
+// longestTransaction returns the longest timeout that any broker allows. Each can coordinate transactions, so one that is unknown
+// leaves no limit.
+func longestTransaction(s *model.Snapshot) (longest model.Millis) {
+	for _, broker := range s.Brokers {
+		settings, _ := broker.Settings.Get()
+		longest = max(longest, cmp.Or(settings.LongestTransaction, model.UnlimitedAge))
+	}
+	return cmp.Or(longest, model.UnlimitedAge)
+}
+
+// deletedInDoubt returns the deleted offsets that count as no loss, because they may have been markers or aborted records. It
+// leaves out those that probably or surely were. firstRecord is the first offset that could be a record before this poll.
+func (q *Pair) deletedInDoubt(poll *Poll, firstRecord model.Offset) []Loss {
+	log := poll.Partition.Log()
+	if q.offset >= log.Start() || q.share != nil || q.fromEarlierTopic {
+		return nil
+	}
+	areKnown := poll.Partition.Leader().Files != nil
+	// Nothing shows whether a consumer that never joins was running when it left the offsets unread.
+	mayHaveStopped := hasOnlyCommitted(poll.Group) && q.rare().markerStays.Count < provingStays && !areKnown
+	to := min(q.remainder.FirstRecord(q.offset), log.Start())
+	hasMember := poll.Group.HasMembers() && poll.Group.Assigned.Has(poll.Key)
+	isSingleOffset := log.Start()-to == 1 && q.counter.countedUpTo < log.Start()
+	if mayHaveStopped {
+		firstRecord = q.offset
+	}
+	switch {
+	case isSingleOffset && q.Markers(poll.Partition, hasMember) < LikelyMarkers:
+		to = log.Start()
+	case q.remainder == nil || areKnown && q.remainder.DeletedAt < poll.Snapshot.Started:
+		return nil
+	}
+	return q.describe(Loss{At: poll.Snapshot.At, From: firstRecord, To: to, MayBeMarkers: true})
 }
 
 // observeMarkerStay updates the MarkerStays of a group that never joins. moved says whether its offset changed in this poll.

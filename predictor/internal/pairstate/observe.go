@@ -24,6 +24,9 @@ type Poll struct {
 	CommitInterval model.Millis
 	// CommitsOnlyAfterReading is set if members have had this partition while they committed only on others. Only a pair that is Assumed needs it.
 	CommitsOnlyAfterReading bool
+	// UnreadFrom is known only at a first commit, if the previous poll saw the group commit elsewhere on the topic. It is the first
+	// offset that the group may have had to read here.
+	UnreadFrom model.Maybe[model.Offset]
 }
 
 // previousPoll returns when a poll last read the group's offsets or showed that the group does not exist, or 0.
@@ -71,16 +74,19 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 	// Group.Earlier holds the commits that were found in __consumer_offsets.
 	q.consumer.Seed(poll.Group.Earlier[poll.Key], poll.Snapshot.Started, log.Poll())
 
-	committed, presumedTo := q.offset, q.remainder.deletedInDoubtBelow()
-
 	losses = append(losses, q.followOvershoot(poll)...)
 	losses = append(losses, q.countJump(poll)...)
 	losses = append(losses, q.takePossibleSkip()...)
 
 	if commit, fresh := poll.Commit.FreshSince(poll.Snapshot.Started); fresh {
+		stands, firstRecord := q.HasOffset() && q.offset == commit.Offset, q.remainder.FirstRecord(q.offset)
 		q.observeCommit(poll, commit)
 		firstSeen := !q.counter.hasBaseline
-		losses = append(losses, q.countDeleted(poll)...)
+		counted := q.countDeleted(poll)
+		if stands && !firstSeen {
+			losses = append(losses, q.deletedInDoubt(poll, firstRecord)...)
+		}
+		losses = append(losses, counted...)
 		if firstSeen {
 			q.activity.FoundLost = q.activity.Inactive && q.counter.BelowLogStart()
 			losses = append(losses, q.lostBeforeFirstSeen(poll)...)
@@ -98,9 +104,6 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 		loss.Early = poll.Partition.DeletedEarly() && loss.Lost > 0 && !loss.TopicDeleted
 		if loss.Unwatched && loss.Skipped > 0 {
 			q.consumer.RestartRate() // The group has either jumped or changed its speed.
-		}
-		if committed < loss.From && loss.From <= presumedTo {
-			loss.Presumed = loss.From - committed
 		}
 	}
 	return losses

@@ -49,9 +49,11 @@ func (q *Pair) mayBeAtMarkers(part *logstate.Partition) bool {
 func (q *Pair) canStopBeforeMarkers() bool { return q.offset != 0 && q.share == nil }
 
 // hasSkippedMarkers reports whether the next offset to read is known to be a record, and not a transaction marker. That
-// holds if q.remainder marks where the trailing markers end, and the group must read the topic (Required). For any
+// holds if q.remainder marks where the trailing markers end, and the group must read the topic or has a lone record. For any
 // other group, q.remainder may also pass over offsets that could be records.
-func (q *Pair) hasSkippedMarkers() bool { return q.Required() && q.remainder != nil }
+func (q *Pair) hasSkippedMarkers() bool {
+	return q.Required() && q.remainder != nil || q.HasLoneRecord()
+}
 
 // Required reports whether the group must read the topic, so that its unread records matter even if it looks abandoned.
 func (q *Pair) Required() bool { return q.rare().required }

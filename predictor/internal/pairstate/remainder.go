@@ -26,6 +26,8 @@ type Remainder struct {
 	DeletedAt model.Instant `json:"d,omitempty"`
 	// The log has grown beyond End, so new records follow the trailing markers.
 	Followed bool `json:"f,omitempty"`
+	// HasLoneRecord is set, with Followed, if an unread offset came so long before and after any other that it is a record.
+	HasLoneRecord bool `json:"l,omitempty"`
 }
 
 // CoversAllUnread reports whether nothing is unread but the remainder: offsets at the log end that are probably
@@ -51,14 +53,6 @@ func (r *Remainder) FirstRecord(committed model.Offset) model.Offset {
 		return committed
 	}
 	return max(committed, r.NoRecordsBelow)
-}
-
-// deletedInDoubtBelow returns the end of the remainder if a part of it was deleted that may have had records, or else 0. r may be nil.
-func (r *Remainder) deletedInDoubtBelow() model.Offset {
-	if r == nil || r.DeletedAt == 0 {
-		return 0
-	}
-	return r.End
 }
 
 // nextRemainder returns the pair's Remainder after a poll: the unread offsets at the log end that are probably only
@@ -148,6 +142,14 @@ func (q *Pair) detectRemainder(r *Remainder, poll *Poll, moved bool, now model.I
 	endOfRecords, exact := recordsEnd(poll.Partition.Leader().Files, log.End())
 	if exact && r.FirstRecord(q.offset) >= endOfRecords {
 		return noRecordsUpTo(log.End())
+	}
+	if q.HasLoneRecord() && r != nil {
+		return r
+	}
+	if !exact && unread <= maxRemainder && hasLoneRecord(poll, r.FirstRecord(q.offset), now) {
+		r = recordsBeginAt(r.FirstRecord(q.offset))
+		r.HasLoneRecord = true
+		return r
 	}
 	// If a group that must read the topic has one or two unread offsets that are records, that fact is saved in a
 	// Remainder. After a restart of the exporter it would be unknown when they arrived, and they would be taken for

@@ -14,12 +14,17 @@ func (q *Pair) noteSkip(c *nextCommit) bool {
 	firstUnread := max(c.stoodAt, c.log.Start()) // A rewind to a transaction marker is harmless, so none is left out.
 	afterToolReset := q.ResetUnproven() && c.poll.Absence.NeverJoined
 	start := q.startBefore(c.poll, c.why, firstUnread)
-	if !afterToolReset && start < perhapsUnseen {
+	// A member applies auto.offset.reset when it finds an added partition, which can take minutes.
+	foundAddedPartition := q.Appeared() && !q.OnRecreatedTopic() && start == inUnknownOrder && !hasOnlyCommitted(c.poll.Group)
+	if !afterToolReset && !foundAddedPartition && start < perhapsUnseen {
 		return false
 	}
 	hadBacklog := c.why == Foreign || c.endAt(c.poll.previousPoll())-firstUnread > maxMarkers
-	// After a reset to the log end, a consumer reads no record before that end.
-	hasReadBacklog := c.why == Uncommitted && c.followsRecord() && c.Offset <= c.endAt(q.lastIdleAt(c.poll))
+	// After a reset to the log end, a consumer reads no record before that end. Polls may find an added partition late.
+	firstPolled, _, _ := c.log.HighWatermarks().First()
+	idleAt := q.lastIdleAt(c.poll)
+	isEndKnown := !foundAddedPartition || idleAt >= firstPolled
+	hasReadBacklog := c.why == Uncommitted && c.followsRecord() && isEndKnown && c.Offset <= c.endAt(idleAt)
 	if !hadBacklog || hasReadBacklog {
 		return false
 	}
@@ -31,11 +36,15 @@ func (q *Pair) noteSkip(c *nextCommit) bool {
 	}
 	isStartUnseen := start == perhapsUnseen && !afterToolReset
 	showsNothingRead := q.commit.HasEpoch() && c.LeaderEpoch < 0
+	warns := !isStartUnseen || showsNothingRead || c.why == Expired
 	pages := c.why == Foreign && q.Required()
 	q.editRare().possibleSkip = &Loss{
 		At: c.poll.Snapshot.At, From: firstUnread, To: firstUnread, Skipped: c.Offset - firstUnread, Why: c.why,
-		MaybeRead: true, AutoReset: !isStartUnseen || showsNothingRead, AfterToolReset: afterToolReset, Expired: c.why == Expired,
+		MaybeRead: true, AutoReset: warns, AfterToolReset: afterToolReset, Expired: c.why == Expired,
 		Inferred: !q.counter.BelowLogStart(), Unsuspected: !pages, StartUnseen: isStartUnseen,
+	}
+	if foundAddedPartition {
+		q.uncommon.possibleSkip.StartUnseen, q.uncommon.possibleSkip.AddedAfter = true, firstPolled.Add(-c.log.Poll()-metadataDelay)
 	}
 	q.addUncounted(q.uncommon.possibleSkip)
 	return true

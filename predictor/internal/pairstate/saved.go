@@ -105,6 +105,8 @@ type Saved struct {
 	Wakes uint8 `json:"wk,omitempty"`
 	// Assigned counts the topic's partitions, from 0 on, that members had while the group committed here and lacked other offsets.
 	Assigned int32 `json:"an,omitempty"`
+	// LeftAt is when the group left the topic while other members ran on, or 0 if it has been without members since.
+	LeftAt model.Instant `json:"la,omitempty"`
 	// MarkerStays is set only for a group that never joins.
 	MarkerStays MarkerStays `json:"ms,omitzero"`
 }

@@ -105,3 +105,9 @@ const (
 
 // purgeDelayPolls is how many polls may pass between a commit and a purge of the log up to it.
 const purgeDelayPolls = 2
+
+// longestShutdown is for how long after the consumer of one topic the other members of a group may stop with it: 15 minutes.
+const longestShutdown = model.Millis(900_000)
+
+// metadataDelay is for how long the collector may not know of an added partition, apart from the poll interval: a minute.
+const metadataDelay = model.Millis(60_000)

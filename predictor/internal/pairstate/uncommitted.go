@@ -135,15 +135,17 @@ func (q *Pair) ObserveStillUncommitted(part *logstate.Partition, now model.Insta
 		u.arrived, u.remainderEnd = model.Known(log.End()), log.End()
 		q.chooseAssumedOffset()
 	}
-	if q.hasOnlyRemainder(log) {
-		u.arrived = model.Known(max(q.offset, log.Start()))
+	var inDoubt []Loss
+	if q.hasOnlyRemainder(log) && q.offset < log.Start() {
+		inDoubt = q.describe(Loss{At: now, From: q.offset, To: log.Start(), MayBeMarkers: true})
+		u.arrived = model.Known(log.Start())
 		q.chooseAssumedOffset()
 	}
 	from := max(q.offset, q.counter.countedUpTo)
 	q.readAt = now
 	q.counter.markCountedUpTo(log.Start())
 	if !q.AwaitsFirstCommit() || log.Start() <= from {
-		return nil
+		return inDoubt
 	}
 	return q.countLoss(Loss{At: now, From: from, To: log.Start(), Lost: log.Start() - from})
 }

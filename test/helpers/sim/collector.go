@@ -117,6 +117,7 @@ func (c *Collector) Poll(missing Gaps) *model.Snapshot {
 		Partitions: model.Partitions{}, Groups: map[string]model.Group{},
 	}
 	settings := model.BrokerSettings{CheckInterval: cluster.Check, OffsetsRetention: cluster.OffsetsRetention, OffsetsCheck: cluster.Tick}
+	settings.LongestTransaction = 15 * Minute
 	for _, b := range cluster.Brokers {
 		if !b.Down {
 			s.Brokers[b.ID] = model.Broker{ID: b.ID, Up: true, LastAnswer: model.ReadAt(struct{}{}, now), Settings: model.ReadAt(settings, now), Dirs: c.readDirs(b)}
