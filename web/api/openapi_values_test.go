@@ -62,7 +62,7 @@ func fixedLists(s source) map[string][]string {
 		"Verdict.risk":                orNone(s.stringsOf(reflect.TypeFor[verdict.Risk]())),
 		"Verdict.severity":            orNone(severities),
 		"WhatIfLoss.cause":            labelsFrom(s, advice.CauseNextCheck),
-		"WhatIfLoss.status":           notExpected,
+		"WhatIfLoss.status":           {"abandoned", "expired", "left", "never_committed", "remainder", "visitor"},
 	}
 }
 
