@@ -30,7 +30,7 @@ func (e *Engine) raisesOf(r *Result) (raises map[string]history.Raise) {
 	}
 	for i := range r.Raises {
 		topic := r.Raises[i].Topic
-		for l := range e.raises.RaisedLimits(topic) {
+		for l := range e.raises.Increases(topic) {
 			add(topic, history.Raise{At: l.At}, history.LimitChange{Key: l.Key, From: l.From, To: l.To})
 		}
 	}

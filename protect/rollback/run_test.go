@@ -137,7 +137,7 @@ func (w *raisedWorld) inheritedBefore() {
 	w.restore.Limits[0].Old = topicconfig.NewSetting(int64(hour), true)
 }
 
-func TestRollbackRestoresOnlyTheRaisedLimitOnce(t *testing.T) {
+func TestRollbackRestoresOnlyTheIncreaseOnce(t *testing.T) {
 	for name, prepare := range map[string]func(*raisedWorld){
 		"an override":              func(*raisedWorld) {},
 		"an inherited limit":       (*raisedWorld).inheritedBefore,

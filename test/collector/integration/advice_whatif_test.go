@@ -25,6 +25,8 @@ type idleTopic struct {
 	change     []string
 	later      []string // groups that the next retention check spares, and that lose within a day
 	losing     int      // expected number of groups that lose records at the next check
+	// atLastOffset is a group whose one unread offset may be a marker, or is empty.
+	atLastOffset string
 }
 
 func idleTopics() []idleTopic {
@@ -33,10 +35,10 @@ func idleTopics() []idleTopic {
 	return []idleTopic{
 		{name: "by-time", configs: hourly, bursts: 6, each: 8, size: 100, groups: map[string]int64{"slow": 11, "fast": 48}, change: []string{"retention.ms=12600000"}, losing: 1},
 		{name: "by-size", configs: small, bursts: 6, each: 10, size: 400, groups: map[string]int64{"slow": 3, "fast": 60}, change: []string{"retention.bytes=12000"}, losing: 1},
-		{name: "by-both", configs: hourly, bursts: 6, each: 8, size: 300, groups: map[string]int64{"slow": 9, "middle": 20, "fast": 47}, change: []string{"retention.ms=16200000", "retention.bytes=6000"}, losing: 2, later: []string{"fast"}},
+		{name: "by-both", configs: hourly, bursts: 6, each: 8, size: 300, groups: map[string]int64{"slow": 9, "middle": 20, "fast": 47}, change: []string{"retention.ms=16200000", "retention.bytes=6000"}, losing: 2, later: []string{"fast"}, atLastOffset: "fast"},
 		{name: "many-groups", partitions: 2, configs: hourly, bursts: 6, each: 6, size: 100, groups: map[string]int64{"a": 0, "b": 7, "c": 13, "d": 30}, change: []string{"retention.ms=12600000"}, losing: 3, later: []string{"d"}},
 		{name: "one-safe-at-the-edge", configs: hourly, bursts: 6, each: 8, size: 100, groups: map[string]int64{"edge": 24, "before": 23}, later: []string{"edge"}, change: []string{"retention.ms=12600000"}, losing: 1},
-		{name: "all-of-it", configs: hourly, bursts: 4, each: 5, size: 100, groups: map[string]int64{"fast": 20, "last": 19}, change: []string{"retention.ms=600000"}, losing: 1},
+		{name: "all-of-it", configs: hourly, bursts: 4, each: 5, size: 100, groups: map[string]int64{"fast": 20, "last": 19}, change: []string{"retention.ms=600000"}, losing: 1, atLastOffset: "last"},
 		{name: "nothing", configs: hourly, bursts: 4, each: 5, size: 100, groups: map[string]int64{"slow": 0}, change: []string{"retention.ms=86400000", "segment.bytes=1048576"}, later: []string{"slow"}},
 	}
 }
@@ -119,7 +121,8 @@ func awaitRetentionCheck(c *kafkatest.Cluster) {
 
 func (q idleTopic) compare(t *testing.T, c *kafkatest.Cluster, predicted answers.Outcome, before map[int32]int64) {
 	t.Helper()
-	if len(predicted.Unsure) > 0 {
+	doubtsMarker := len(predicted.Unsure) == 1 && strings.Contains(predicted.Unsure[0], "-"+q.atLastOffset+" may be transaction markers")
+	if q.atLastOffset == "" && len(predicted.Unsure) > 0 || q.atLastOffset != "" && !doubtsMarker {
 		t.Errorf("unsure: %v", predicted.Unsure)
 	}
 	after, size := starts(t, c, q.name), sizes(t, c, 1, q.name)

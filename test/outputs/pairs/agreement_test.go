@@ -164,7 +164,9 @@ func (e running) compareAnswers(m int) {
 			body := e.get("/api/v1/whatif?set=retention.ms=3600000&topic=" + name)
 			must(e.t, json.Unmarshal([]byte(body), &whatif))
 			wantExit := map[bool]int{true: 1}[means.atRisk]
-			if want.status == "left" { // The group is no reader, so the cut has none.
+			mayRead := slices.Contains([]string{"left", "abandoned", "never_committed"}, want.status) && name != "empty-partition"
+			mayHaveRecords := name == "aborted" || name == "idle-mirror" // Nothing shows that a running member is at markers.
+			if mayRead || mayHaveRecords {
 				wantExit = 2
 			}
 			if name == "two-markers-paused" { // The group has stopped, and was watched for less than the new retention.

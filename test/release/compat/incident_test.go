@@ -79,7 +79,7 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 			t.Errorf("no history in the state file has an entry of the kind %s", kind)
 		}
 	}
-	for _, field := range []string{`"c":true,"u":{"a":`, `,"n":true}`} {
+	for _, field := range []string{`"c":true,`, `,"u":{"a":`, `,"n":true}`} {
 		if !bytes.Contains(state, []byte(field)) {
 			t.Errorf("the state file lacks %s, which belongs to a raise that was changed later or undone", field)
 		}

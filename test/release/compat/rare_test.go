@@ -43,7 +43,7 @@ var rareFields = map[string]string{
 	"habits":     "r.b.p.p r.b.t.p r.r.p r.t.p.p r.t.t.p",
 	"history":    "e.g e.o e.s gb i.o ps.r",
 	"incident":   "f.re f.st m o",
-	"loss":       "be cl nc os pm rp.p su td us",
+	"loss":       "be cl mm nc os rp.p su td us",
 	"pair":       "cl de m.d nt ob ot wk xa y.r z.d z.f",
 	"partition":  "f ls rs.d rs.g rs.m rs.u",
 	"raise":      "l.d n s",
