@@ -41,7 +41,10 @@ func (fc *forecaster) addEvidence(e *readers.Entry, f *Pair) {
 	if f.Backlog.Markers != NoMarkers || f.Status == StatusRemainder {
 		cameAfter, sawArrival := fc.State.Log().HighWatermarks().Before(int64(f.Position.Offset) + 1)
 		haveJustCome := sawArrival && fc.Now.Sub(cameAfter) <= CommitLagAge
-		f.Backlog.CommitIsNotDue = !pairstate.ConsumersLeft(g) && (haveJustCome || fc.unreadFrom(f.Position.Offset).recent)
+		rest := fc.unreadFrom(f.Position.Offset)
+		// Records with old timestamps can be due as soon as they arrive.
+		outlastCommit := rest.Deadline.Or(model.Forever) > fc.Now.Add(CommitLagAge)
+		f.Backlog.CommitIsNotDue = !pairstate.ConsumersLeft(g) && (haveJustCome && outlastCommit || rest.recent)
 	}
 }
 
