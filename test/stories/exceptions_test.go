@@ -56,6 +56,7 @@ var wholeGapExceptions = []struct {
 	{exception{needNotRead, "a partition that a consumer with assign() has never read"}, unlistedGap.seemsNotAssigned},
 	{exception{limitOfKafka, "a group that the filters hide"}, func(g unlistedGap) bool { return g.isHidden }},
 	{exception{limitOfKafka, "no poll has seen an offset of the group on the topic"}, unlistedGap.wasNeverSeen},
+	{exception{limitOfKafka, "one or two skipped offsets, which may be markers"}, unlistedGap.isShortSkip},
 	{exception{limitOfKafka, "a deliberate seek"}, func(g unlistedGap) bool { return g.Sought }},
 	{exception{limitOfKafka, "fewer records than a running group reads between two commits"}, unlistedGap.hidesBetweenCommits},
 	{exception{limitOfKafka, "a group that had no lag until the deletion"}, unlistedGap.hadNoLag},
@@ -88,6 +89,10 @@ func (g unlistedGap) followsTheLastRead() bool {
 	p := g.pair.partition
 	markerDelay := sim.Minute + 2*g.pair.cluster.Poll // Polls date both the commit and the arrival.
 	return g.isRunning && g.size() <= mayBeMarkers && g.From > 0 && p.Arrival(g.To-1).Sub(p.Arrival(g.From-1)) <= markerDelay
+}
+
+func (g unlistedGap) isShortSkip() bool {
+	return g.size() <= mayBeMarkers && g.From >= g.pair.partition.Log.Start()
 }
 
 // seemsNotAssigned reports whether records have waited for a day, or a whole retention, while the consumer committed only elsewhere.
