@@ -106,19 +106,21 @@ func longestTransaction(s *model.Snapshot) (longest model.Millis) {
 }
 
 // deletedInDoubt returns the deleted offsets that count as no loss, because they may have been markers or aborted records. It
-// leaves out those that probably or surely were. firstRecord is the first offset that could be a record before this poll.
-func (q *Pair) deletedInDoubt(poll *Poll, firstRecord model.Offset) []Loss {
+// leaves out those that probably or surely were. firstRecord is the first offset that could be a record before this poll,
+// and wasLosing says whether the pair was below the log start then.
+func (q *Pair) deletedInDoubt(poll *Poll, firstRecord model.Offset, wasLosing bool) []Loss {
 	log := poll.Partition.Log()
 	if q.offset >= log.Start() || q.share != nil || q.fromEarlierTopic {
 		return nil
 	}
 	areKnown := poll.Partition.Leader().Files != nil
-	// Nothing shows whether a consumer that never joins was running when it left the offsets unread.
-	mayHaveStopped := hasOnlyCommitted(poll.Group) && q.rare().markerStays.Count < provingStays && !areKnown
+	// Nothing shows whether a consumer that never joins was running when it left the offsets unread. The offsets of a required
+	// group count as markers even if no poll saw it run.
+	mayHaveStopped := hasOnlyCommitted(poll.Group) && q.rare().markerStays.Count < provingStays || q.Required() && ConsumersLeft(poll.Group)
 	to := min(q.remainder.FirstRecord(q.offset), log.Start())
 	hasMember := poll.Group.HasMembers() && poll.Group.Assigned.Has(poll.Key)
 	isSingleOffset := log.Start()-to == 1 && q.counter.countedUpTo < log.Start()
-	if mayHaveStopped {
+	if mayHaveStopped && !areKnown && !wasLosing {
 		firstRecord = q.offset
 	}
 	switch {

@@ -82,9 +82,10 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 		stands, firstRecord := q.HasOffset() && q.offset == commit.Offset, q.remainder.FirstRecord(q.offset)
 		q.observeCommit(poll, commit)
 		firstSeen := !q.counter.hasBaseline
+		wasLosing := q.counter.BelowLogStart()
 		counted := q.countDeleted(poll)
 		if stands && !firstSeen {
-			losses = append(losses, q.deletedInDoubt(poll, firstRecord)...)
+			losses = append(losses, q.deletedInDoubt(poll, firstRecord, wasLosing)...)
 		}
 		losses = append(losses, counted...)
 		if firstSeen {
