@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 )
@@ -30,7 +31,7 @@ func firstFix(t *testing.T, findings []advice.Finding, kind advice.Kind) string 
 	t.Helper()
 	for _, f := range findings {
 		if f.Kind == kind {
-			return f.Cure[0].ShellLine()
+			return f.Cure[0].ShellLine(shell.NoLogin)
 		}
 	}
 	t.Fatalf("no %v in %+v", kind, findings)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -44,7 +45,7 @@ func futureTimestamp(t *topic, w clusterView) (Finding, bool) {
 func unblockCommand(topic string, p *partition, w clusterView) topicconfig.Command {
 	base, closed := p.Behind.Get()
 	if !closed && p.settings.SegmentMs <= minSegmentAge && p.settings.SegmentBytes <= minSegmentSize {
-		return topicconfig.Command{Shell: "# segment.ms and segment.bytes are small enough already: wait until the active segment has rolled, and run check again"}
+		return topicconfig.Remark("segment.ms and segment.bytes are small enough already: wait until the active segment has rolled, and run check again")
 	}
 	if !closed {
 		return topicconfig.Set(topic, topicconfig.Number("segment.ms", minSegmentAge), topicconfig.Number("segment.bytes", minSegmentSize)).Commented(fmt.Sprintf(
@@ -54,9 +55,9 @@ func unblockCommand(topic string, p *partition, w clusterView) topicconfig.Comma
 	}
 	// The deletion is inside the comment, so pasting the line only shows the groups' offsets.
 	offsets := fmt.Sprintf(`{"version":1,"partitions":[{"topic":%q,"partition":%d,"offset":%d}]}`, topic, p.Key.Partition, base)
-	preview := topicconfig.Command{Shell: `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --all-groups | grep -wFe ` + human.ShellWord(topic)}
+	preview := topicconfig.Command{Shell: shell.Tool("kafka-consumer-groups.sh").Add(" --describe --all-groups | grep -wFe " + human.ShellWord(topic))}
 	return preview.Commented("read-only. The deletion has no dry run: echo " + human.ShellQuote(offsets) +
-		` | kafka-delete-records.sh --bootstrap-server "$BOOTSTRAP" --offset-json-file /dev/stdin` +
+		" | " + shell.Tool("kafka-delete-records.sh").For(shell.Login(w.Secured)) + " --offset-json-file /dev/stdin" +
 		" # deletes everything up to the end of its segment" + w.unreadBelow(p.Key, base))
 }
 

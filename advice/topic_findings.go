@@ -206,9 +206,9 @@ func (t *topic) sizeLimitCommand(s model.Settings, limit model.Bytes) topicconfi
 	for _, p := range t.partitions {
 		switch size, ok := p.Size.Get(); {
 		case !ok || s.Tiered: // the broker reports only the local part
-			return topicconfig.Command{Shell: fmt.Sprintf("# more disk, or fewer replicas there: the size of partition %d is unknown, and a limit of %s may delete some of it", p.Key.Partition, human.Bytes(limit))}
+			return topicconfig.Remark(fmt.Sprintf("more disk, or fewer replicas there: the size of partition %d is unknown, and a limit of %s may delete some of it", p.Key.Partition, human.Bytes(limit)))
 		case size.Bytes > limit:
-			return topicconfig.Command{Shell: fmt.Sprintf("# more disk, or fewer replicas there: partition %d has %s already, and a limit of %s would delete some of it", p.Key.Partition, human.Bytes(size.Bytes), human.Bytes(limit))}
+			return topicconfig.Remark(fmt.Sprintf("more disk, or fewer replicas there: partition %d has %s already, and a limit of %s would delete some of it", p.Key.Partition, human.Bytes(size.Bytes), human.Bytes(limit)))
 		}
 	}
 	return topicconfig.Set(t.name, topicconfig.RetentionBytes.Entry(int64(limit))).
@@ -249,7 +249,7 @@ func activeExceedsCap(t *topic, w clusterView) (Finding, bool) {
 			limits, _ := t.suggestedLimits(w)
 			cure = t.setLimits(limits.Longest(topicconfig.Limits{Size: 2 * grows}), topicconfig.RetentionBytes)
 		case p.settings.SegmentBytes <= segment:
-			cure.Shell = "# segment.bytes is small enough already: the active segment rolls with the next record"
+			cure = topicconfig.Remark("segment.bytes is small enough already: the active segment rolls with the next record")
 		default:
 			cure = topicconfig.Set(t.name, topicconfig.Number("segment.bytes", segment)).
 				Commented("deletes the records beyond the newest " + human.Bytes(limit) + " of each partition sooner" + readOrNot)

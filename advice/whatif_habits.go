@@ -102,7 +102,7 @@ const aMinute = model.Millis(60_000)
 
 func watchedNote(watched model.Millis) string {
 	if watched < aMinute {
-		return "the readers were watched for less than a minute, so their usual lag is unknown: use --from with an exporter that has run for longer"
+		return "the readers were watched for less than a minute, so their usual lag is unknown: ask an exporter that has run for longer, on its status page or with --from"
 	}
 	return "the readers were watched for " + human.Duration(watched) + ", so rarer runs and peaks are unknown"
 }

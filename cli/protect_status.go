@@ -6,10 +6,10 @@ import (
 
 	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/collector/login"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
-	"kafka-retention-exporter/verdict/wording"
 )
 
 // runStatus prints the extensions and problems, and returns the exit code.
@@ -22,7 +22,7 @@ func runStatus(ctx context.Context, s *settings, env login.Lookup, stdout, stder
 		if s.query.detail {
 			out = out.InDetail()
 		}
-		return out.WithLogin(wording.Login(poll.Snapshot.Secured)).Table(stdout)
+		return out.WithLogin(shell.Login(poll.Snapshot.Secured)).Table(stdout)
 	})
 	if err != nil {
 		return answers.ExitUnsure, err

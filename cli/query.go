@@ -82,6 +82,7 @@ func isQuery(command string) bool {
 // backend evaluates queries. It is a running exporter or a directly polled cluster.
 type backend interface {
 	Check(ctx context.Context, within time.Duration) (answers.Check, error)
+	CheckJSON(ctx context.Context, within time.Duration) (exit int, write func(io.Writer) error, err error)
 	WhatIf(ctx context.Context, trials []command.Trial, factor float64) (answers.WhatIf, error)
 	Plan(ctx context.Context, topic string, rate float64, settings []string, within time.Duration) (answers.Plan, error)
 	PlanOutage(ctx context.Context, topic string, outage, within time.Duration) (answers.OutagePlan, error)
@@ -137,8 +138,8 @@ func (q querySettings) check(ctx context.Context, b backend) (write func(io.Writ
 	check := b.Check
 	running, fromExporter := b.(command.Running)
 	switch {
-	case fromExporter && q.output == "json":
-		exit, writeJSON, err := running.CheckJSON(ctx, q.within)
+	case q.output == "json":
+		exit, writeJSON, err := b.CheckJSON(ctx, q.within)
 		return func(w io.Writer) error { return writeJSON(jsonstream.Indent(w)) }, exit, err
 	case fromExporter && !q.detail:
 		check = running.CheckSummary

@@ -14,12 +14,12 @@ import (
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/protect/admin"
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict/plan"
-	"kafka-retention-exporter/verdict/wording"
 )
 
 const recoverCommand = "recover"
@@ -170,13 +170,13 @@ func exporterPlans(from, group string) (*groupPlans, error) {
 var urlPassword = regexp.MustCompile(`^((?:\w+://)?[^:/]*:).*@`)
 
 // executeCommand returns the operator's command line with further flags and --execute.
-func (s *settings) executeCommand(group string, needsLogin wording.Login, further ...string) string {
+func (s *settings) executeCommand(group string, needsLogin shell.Login, further ...string) string {
 	return commandWith(s.command, group, slices.Concat(s.typedFlags(needsLogin, "execute"), further, []string{"--execute"}))
 }
 
 // typedFlags returns the operator's flags apart from some, and the brokers and the login if they lack those. A password in a URL is
 // replaced by a placeholder, because the output may be shared.
-func (s *settings) typedFlags(needsLogin wording.Login, leftOut ...string) (flags []string) {
+func (s *settings) typedFlags(needsLogin shell.Login, leftOut ...string) (flags []string) {
 	for _, a := range s.typed.assignments {
 		name, value := a.flag.Name, a.values[0]
 		if name == "from" || strings.HasSuffix(name, "url") {
@@ -193,8 +193,8 @@ func (s *settings) typedFlags(needsLogin wording.Login, leftOut ...string) (flag
 	if len(s.connection.Brokers) == 0 && s.connection.CommandConfig == "" {
 		flags = append(flags, `--kafka.brokers="$BOOTSTRAP"`)
 	}
-	if needsLogin == wording.NeedsLogin && !s.connection.HasLogin() {
-		flags = append(flags, wording.LoginOption)
+	if needsLogin == shell.NeedsLogin && !s.connection.HasLogin() {
+		flags = append(flags, shell.LoginOption)
 	}
 	return flags
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/rollback"
@@ -22,7 +23,6 @@ import (
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
-	"kafka-retention-exporter/verdict/wording"
 )
 
 // startLosingGroup starts a cluster on which the group billing is at offset 0 of orders, whose log starts at 20. The
@@ -233,7 +233,7 @@ func TestRecoverArguments(t *testing.T) {
 			t.Errorf("%s: %v", args, err)
 			continue
 		}
-		got := strings.ReplaceAll(s.executeCommand(s.typed.group.Or(""), wording.NoLogin), "'", "")
+		got := strings.ReplaceAll(s.executeCommand(s.typed.group.Or(""), shell.NoLogin), "'", "")
 		if got != start+want || s.recover.execute {
 			t.Errorf("%s: %s, want %s", args, got, want)
 		}

@@ -12,12 +12,12 @@ import (
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/admin"
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/query/answers"
-	"kafka-retention-exporter/verdict/wording"
 )
 
 const rollbackCommand = "rollback"
@@ -89,7 +89,7 @@ func runRollback(ctx context.Context, s *settings, env login.Lookup, stdout, std
 	default:
 		report.Result = executeRollback(ctx, config, running.Raises, scope, stdout)
 	}
-	report.ExecuteCommand = s.rollbackExecuteCommand(scope, wording.Login(report.NeedsLogin))
+	report.ExecuteCommand = s.rollbackExecuteCommand(scope, shell.Login(report.NeedsLogin))
 
 	if err := printReport(report, report.JSON, wantsJSON, stdout, stderr); err != nil {
 		return answers.ExitUnsure, fmt.Errorf("print result: %w", err)
@@ -110,7 +110,7 @@ func executeRollback(ctx context.Context, config exporter.Config, raises rollbac
 }
 
 // rollbackAfterRecover returns the dry run that follows a run of recover, with the same exporter and connection.
-func (s *settings) rollbackAfterRecover(group string, needsLogin wording.Login) string {
+func (s *settings) rollbackAfterRecover(group string, needsLogin shell.Login) string {
 	flags := s.typedFlags(needsLogin, "execute", "rewind", "auto-offset-reset", "ignore-disk", "detail", "output")
 	if s.query.from == "" {
 		flags = append(flags, `--from="$EXPORTER"`)
@@ -118,7 +118,7 @@ func (s *settings) rollbackAfterRecover(group string, needsLogin wording.Login) 
 	return commandWith(rollbackCommand, group, flags)
 }
 
-func (s *settings) rollbackExecuteCommand(scope rollback.Scope, needsLogin wording.Login) string {
+func (s *settings) rollbackExecuteCommand(scope rollback.Scope, needsLogin shell.Login) string {
 	if selectsNothing := scope.Group == "" && len(scope.Topics) == 0 && !s.rollback.all; selectsNothing {
 		return s.executeCommand("", needsLogin, "--all")
 	}

@@ -12,7 +12,7 @@ import (
 	"kafka-retention-exporter/test/helpers/locked"
 )
 
-func shell(script string) supervisor { return supervisor{Path: "sh", Args: []string{"-c", script}} }
+func runShell(script string) supervisor { return supervisor{Path: "sh", Args: []string{"-c", script}} }
 
 // runUntil stops s once its log and its children's output hold text count times, and returns both.
 func runUntil(t *testing.T, s supervisor, text string, count int) string {
@@ -38,9 +38,9 @@ func runUntil(t *testing.T, s supervisor, text string, count int) string {
 
 func TestEveryExitIsFollowedByARestart(t *testing.T) {
 	for cause, s := range map[string]supervisor{
-		"exit status 2":  shell("exit 2"),
-		"signal: killed": shell("kill -KILL $$"),
-		"err=<nil>":      shell("exit 0"),
+		"exit status 2":  runShell("exit 2"),
+		"signal: killed": runShell("kill -KILL $$"),
+		"err=<nil>":      runShell("exit 0"),
 		"no such file":   {Path: filepath.Join(t.TempDir(), "missing")},
 	} {
 		if log := runUntil(t, s, cause, 3); !strings.Contains(log, "restart_in=4ms") {
@@ -53,13 +53,13 @@ func TestChildAboveTheMemoryLimitIsRestarted(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs /proc")
 	}
-	s := shell("exec sleep 600")
+	s := runShell("exec sleep 600")
 	s.MaxMemory = 1
 	runUntil(t, s, "killed for using", 2)
 }
 
 func TestChildShutsDownGracefully(t *testing.T) {
-	s := shell("trap 'echo saved; exit' TERM; sleep 0.6; echo running; while sleep 0.05; do :; done")
+	s := runShell("trap 'echo saved; exit' TERM; sleep 0.6; echo running; while sleep 0.05; do :; done")
 	s.MaxMemory = 1 << 30
 	if got := runUntil(t, s, "running", 1); got != "running\nsaved\n" {
 		t.Errorf("output %q", got)

@@ -97,18 +97,15 @@ func addProtectProblems(out sampleSet, problems []protect.Problem, v *view.View)
 			}
 			seen[id] = true
 			severity, owner := p.Routing(v.Settings)
-			topicAlert{"ProtectFailing", p.Topic, p.Group, severity, owner, string(p.Reason), problemMessage(p, v.Login())}.addTo(out)
+			topicAlert{"ProtectFailing", p.Topic, p.Group, severity, owner, string(p.Reason), problemMessage(p)}.addTo(out)
 		}
 	}
 }
 
 // problemMessage returns the message of a problem's alert. It leaves the commands that move offsets to the status page.
-func problemMessage(p protect.Problem, login wording.Login) string {
-	switch {
-	case p.Command != "":
+func problemMessage(p protect.Problem) string {
+	if p.Restore != (wording.Restore{}) {
 		return p.Message + " " + wording.StepsAreOnPage
-	case p.Topic == "": // A problem with the state topic may end with the command that fixes it.
-		return login.AddTo(p.Message)
 	}
 	return p.Message
 }

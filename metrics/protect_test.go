@@ -14,12 +14,14 @@ import (
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 const (
@@ -121,7 +123,7 @@ func TestProtectionIsAbsentWhenUnknown(t *testing.T) {
 }
 
 func TestProblemLeavesItsResetToTheStatusPage(t *testing.T) {
-	expired := protect.Problem{Topic: "orders", Reason: protect.OffsetsExpired, Message: "Restore them.", Command: "kafka-consumer-groups.sh --reset-offsets"}
+	expired := protect.Problem{Topic: "orders", Reason: protect.OffsetsExpired, Message: "Restore them.", Restore: wording.RestoreOf("billing", nil)}
 	page := encode(t, protectedView(t, &protect.Status{Problems: []protect.Problem{expired}}, 0), metrics.Options{})
 	exportertest.Has(t, page, alertSeries("ProtectFailing", "", "Restore them. The steps are on its status page.", "", "offsets_expired", "warning", "orders"))
 }
@@ -130,8 +132,8 @@ func TestRaisedEndsWithItsWholeCommand(t *testing.T) {
 	v := protectedView(t, nil, 0)
 	v.Raises = []raised.Raise{
 		{Topic: "a", Message: "Not yet."},
-		{Topic: "b", Safe: true, Message: "Restore it:", Command: "kafka-configs.sh --alter"},
-		{Topic: "c", Safe: true, Message: "Restore it:", Command: strings.Repeat("x", 990)},
+		{Topic: "b", Safe: true, Message: "Restore it:", Sentences: "Restore it.", Command: shell.Text("kafka-configs.sh --alter")},
+		{Topic: "c", Safe: true, Message: "Restore it:", Sentences: "Restore it.", Command: shell.Text(strings.Repeat("x", 990))},
 	}
 	const notice = "Restore it. Run this and do what it says:\nkafka-retention-exporter rollback --kafka.brokers=\"$BOOTSTRAP\"\nOr use Kafka's tool, which checks nothing:"
 	exportertest.Has(t, encode(t, v, metrics.Options{}),

@@ -33,8 +33,8 @@ func addRaises(out sampleSet, v *view.View) {
 		if r.Safe {
 			reason = "safe"
 		}
-		notice := r.Notice(wording.RollbackCommand("", v.Address).Line(v.Login()))
-		topicAlert{name: "Raised", topic: r.Topic, severity: alertconfig.Info, reason: reason, message: messageLabel(notice, v.Login().AddTo(r.Command))}.addTo(out)
+		notice := r.Notice(wording.RollbackCommand("", v.Address).Line().For(v.Login()))
+		topicAlert{name: "Raised", topic: r.Topic, severity: alertconfig.Info, reason: reason, message: messageLabel(notice, r.Command.For(v.Login()))}.addTo(out)
 	}
 }
 

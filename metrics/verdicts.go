@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
@@ -97,7 +98,7 @@ func addVerdict(out sampleSet, v *verdict.Verdict) {
 // alertWriter adds the series of verdictAlert for the alerts about groups.
 type alertWriter struct {
 	out      sampleSet
-	login    wording.Login
+	login    shell.Login
 	messages map[*verdict.Decision]labelID // Many alerts share a decision.
 }
 

@@ -203,12 +203,8 @@ func (r report) addMissingOffsets() {
 		for partition, offset := range saved.Offsets {
 			offsets[model.PartitionKey{Topic: r.name, Partition: partition}] = offset.Offset
 		}
-		steps := wording.RestoreSteps(g.Name, offsets)
-		if len(steps) == 0 {
-			steps = wording.Steps{{Command: "kafka-consumer-groups.sh --reset-offsets"}}
-		}
 		p := Problem{
-			Reason: OffsetsExpired, Critical: true, Command: steps.Commands(), Notes: steps.Notes(),
+			Reason: OffsetsExpired, Critical: true, Restore: wording.RestoreOf(g.Name, offsets),
 			Message: "Its committed offsets have expired or were deleted. If it is retired, run protect release --force. " +
 				"Otherwise restore them before it starts.",
 		}

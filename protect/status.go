@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // Status is the result of one run of the Controller, which follows one poll. It is immutable.
@@ -141,9 +142,8 @@ type Problem struct {
 	Critical bool
 	// Message gives the cause and the cure in whole sentences. It changes only when the facts do.
 	Message string
-	// Command has the shell commands that go with Message, and Notes has the remarks on them,
-	// as in [wording.Text]. Both may be empty.
-	Command, Notes string
+	// Restore has the commands that go with Message, if the group has lost its offsets.
+	Restore wording.Restore
 }
 
 // Routing returns the severity and owner of the problem's alert. For a problem with a group, the operator's settings

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/query/answers"
@@ -28,7 +29,7 @@ type ProtectStatus struct {
 	// Coverage has an entry for each rule, and for each group and topic that a rule names literally.
 	Coverage []Coverage `json:"coverage"`
 
-	login  wording.Login
+	login  shell.Login
 	detail bool
 }
 
@@ -39,7 +40,7 @@ func (o ProtectStatus) InDetail() ProtectStatus {
 }
 
 // WithLogin returns a status whose Table has commands that log in as login says. Its JSON stays the same.
-func (o ProtectStatus) WithLogin(login wording.Login) ProtectStatus {
+func (o ProtectStatus) WithLogin(login shell.Login) ProtectStatus {
 	o.login = login
 	return o
 }
@@ -132,8 +133,8 @@ func NewProtectStatus(s *protect.Status) ProtectStatus {
 		if p.Critical {
 			severity = "critical"
 		}
-		steps := wording.StepsOf(p.Command, p.Notes)
-		o.Problems = append(o.Problems, Problem{p.Topic, p.Group, p.Reason, severity, p.Message + steps.MessageSuffix(), p.Message, steps})
+		steps := p.Restore.Steps()
+		o.Problems = append(o.Problems, Problem{p.Topic, p.Group, p.Reason, severity, p.Message + steps.MessageSuffix(shell.NoLogin), p.Message, steps})
 	}
 	switch {
 	case !s.StateKnown:

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/query"
@@ -130,24 +131,12 @@ The policy names 5 topics. 0 extensions, 2 problems. Not all that it names is co
 	}
 }
 
-func TestOnlyTheTableLogsIn(t *testing.T) {
-	o := query.NewProtectStatus(&protect.Status{StateErr: `create it: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --create`})
-	o = o.WithLogin(wording.NeedsLogin)
-	var out strings.Builder
-	if err := o.Table(&out); err != nil || !strings.Contains(out.String(), `"$BOOTSTRAP" --command-config admin.properties --create`) {
-		t.Errorf("%v: %s", err, &out)
-	}
-	if got, err := json.Marshal(o); err != nil || strings.Contains(string(got), "--command-config") {
-		t.Errorf("%v: %s", err, got)
-	}
-}
-
 func TestTableHasTheStepsOfAProblem(t *testing.T) {
 	const tool = `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP"`
-	expired := protect.Problem{Topic: "orders", Reason: protect.OffsetsExpired, Message: "Restore them.", Command: tool, Notes: "Stop it. Afterwards: Start it."}
+	expired := protect.Problem{Topic: "orders", Reason: protect.OffsetsExpired, Message: "Restore them.", Restore: wording.RestoreOf("billing", map[model.PartitionKey]model.Offset{{Topic: "orders"}: 7})}
 	var out strings.Builder
-	err := query.NewProtectStatus(&protect.Status{Problems: []protect.Problem{expired}}).WithLogin(wording.NeedsLogin).Table(&out)
-	if want := "Restore them.\n  1. Stop it.\n  " + tool + " --command-config admin.properties\n  2. Start it.\n"; err != nil || !strings.Contains(out.String(), want) {
+	err := query.NewProtectStatus(&protect.Status{Problems: []protect.Problem{expired}}).WithLogin(shell.NeedsLogin).Table(&out)
+	if want := tool + " --command-config admin.properties --group 'billing' --reset-offsets --from-file reset.csv --dry-run\n  3. Wait a minute"; err != nil || !strings.Contains(out.String(), want) {
 		t.Errorf("%v: %s", err, &out)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict/wording"
@@ -173,11 +174,8 @@ func (o ProtectStatus) remarks() string {
 }
 
 // indentedMessage returns the escaped message, and its steps on lines of their own.
-func (p Problem) indentedMessage(login wording.Login) string {
-	if p.Topic == "" { // A problem with the state topic may end with the command that fixes it.
-		return human.Escape(login.AddTo(p.ownMessage))
-	}
-	return human.Escape(p.ownMessage) + strings.ReplaceAll(p.steps.WithLogin(login).MessageSuffix(), "\n", "\n  ")
+func (p Problem) indentedMessage(login shell.Login) string {
+	return human.Escape(p.ownMessage) + strings.ReplaceAll(p.steps.MessageSuffix(login), "\n", "\n  ")
 }
 
 func (o ProtectStatus) summary() string {
@@ -186,7 +184,7 @@ func (o ProtectStatus) summary() string {
 		text += " and is a dry run"
 	}
 	if o.StateError != "" {
-		return text + ". Extensions are unknown, because the state topic cannot be read: " + o.login.AddTo(o.StateError) + "\n"
+		return text + ". Extensions are unknown, because the state topic cannot be read: " + o.StateError + "\n"
 	}
 	text += ". " + human.Count(len(o.Extensions), "extension") + ", " + human.Count(len(o.Problems), "problem") + "."
 	if o.uncovered() > 0 {

@@ -23,14 +23,14 @@ const (
 )
 
 // Check returns what is at risk within a horizon, among the groups and topics that the filter selects.
-// On an extended topic, the report must have the forecasts of [verdict.Judged].
-func Check(r *engine.Result, now model.Instant, within time.Duration, filter Filter) answers.CheckStream {
+// addsLogin is as in [answers.NewCheckStream]. On an extended topic, the report must have the forecasts of [verdict.Judged].
+func Check(r *engine.Result, now model.Instant, within time.Duration, filter Filter, addsLogin bool) answers.CheckStream {
 	findings := filter.Findings(r.Findings)
 	horizon := within
 	if within == NoHorizon {
 		horizon = DefaultHorizon
 	}
-	c := answers.NewCheckStream(filter.snapshot(r.Snapshot), withoutExempt(r, filter.report(r.Report)), findings, model.MillisOf(horizon))
+	c := answers.NewCheckStream(filter.snapshot(r.Snapshot), withoutExempt(r, filter.report(r.Report)), findings, model.MillisOf(horizon), addsLogin)
 	if within == NoHorizon {
 		c = c.CountingCritical()
 	}

@@ -29,7 +29,7 @@ func TestNoiseAroundAThresholdChangesNothing(t *testing.T) {
 			pause()
 			f := c.lag(c.in(model.Millis(noisy(float64(4 * hour)))))
 			f.Backlog.Used, f.Pace.RecentRead = model.Known(noisy(0.5)), model.Known(noisy(10))
-			if v := c.expect(minute, critical); len(v.Alerts) != 2 || wording.Of(v.Decision) != wording.Of(first.Decision) {
+			if v := c.expect(minute, critical); len(v.Alerts) != 2 || wording.Of(v.Decision).Text != wording.Of(first.Decision).Text {
 				c.t.Fatalf("%+v became %+v", wording.Of(first.Decision), v)
 			}
 		}
@@ -110,7 +110,7 @@ func TestAMissingInputEndsNoPage(t *testing.T) {
 				for range 3 {
 					pause()
 					c.after(hour)
-					if v := c.last[len(c.last)-1]; v.Severity != critical || v.Deadline != first.Deadline || wording.Of(v.Decision) != wording.Of(first.Decision) {
+					if v := c.last[len(c.last)-1]; v.Severity != critical || v.Deadline != first.Deadline || wording.Of(v.Decision).Text != wording.Of(first.Decision).Text {
 						c.t.Fatalf("%+v became %+v", first, v)
 					}
 				}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
@@ -45,7 +46,7 @@ func TestTheOriginalRetentionDecidesTheSeverityDuringAnExtension(t *testing.T) {
 			if v.Severity != test.want || v.Deadline != c.in(max(test.left, test.protected)) {
 				t.Errorf("the severity is %q and the deadline %v: %+v", v.Severity, v.Deadline, v)
 			}
-			message := wording.Message(v.Decision, wording.NoLogin)
+			message := wording.Message(v.Decision, shell.NoLogin)
 			for _, want := range []string{"would be deleted by the original retention.ms (7d)", "protected until " + wording.Timestamp(c.now.Add(test.protected))} {
 				if !strings.Contains(message, want) {
 					t.Errorf("%q lacks %q", message, want)
@@ -62,8 +63,8 @@ func TestAGroupPagesDuringAnExtensionIfItsProtectionIsUnknown(t *testing.T) {
 	c := newCluster(t)
 	c.stop(hour)
 	v := c.extended(plan.Protection{Quiet: true})
-	if v.Severity != critical || v.Deadline != c.in(hour) || strings.Contains(wording.Message(v.Decision, wording.NoLogin), "protected") {
-		t.Errorf("the verdict is %+v: %s", v, wording.Message(v.Decision, wording.NoLogin))
+	if v.Severity != critical || v.Deadline != c.in(hour) || strings.Contains(wording.Message(v.Decision, shell.NoLogin), "protected") {
+		t.Errorf("the verdict is %+v: %s", v, wording.Message(v.Decision, shell.NoLogin))
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
@@ -565,14 +566,14 @@ func TestTheSavedAlertsGrowNoFasterThanTheTopics(t *testing.T) {
 
 func TestARestoredAlertShowsNoStoredReset(t *testing.T) {
 	const (
-		raise = topicconfig.AlterTopic + "orders --add-config 'retention.ms=3'"
+		raise = `kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name ` + "orders --add-config 'retention.ms=3'"
 		reset = "kafka-consumer-groups.sh --group billing --topic orders:0 --reset-offsets --to-offset 5 --dry-run"
 	)
 	for command, want := range map[string]string{raise + "\n" + reset: raise, raise + " && " + reset: raise, reset: ""} {
 		alert := map[string]any{"n": verdict.RecordsLost, "s": critical, "x": []string{"It has no members.", "", "Otherwise:", command}, "xn": "Stop it.\nUse --execute."}
 		record, _ := json.Marshal(map[string]any{"g": "billing", "t": "orders", "as": []any{alert}})
 		d := new(verdict.Judge).Restore([]json.RawMessage{record})[0].Alerts[0].Decision
-		message := wording.Message(d, wording.NoLogin)
+		message := wording.Message(d, shell.NoLogin)
 		if wording.Of(d).Command != want || strings.Contains(message, "--execute") || !strings.Contains(message, "status page before you start") {
 			t.Errorf("%s\nis restored as\n%s", command, message)
 		}

@@ -143,7 +143,7 @@ func (t *Text) dropOffsetCommands() {
 	first, _, _ = strings.Cut(first, " && ")
 	t.Advice, t.Command, t.Notes = referralForOffsets, "", ""
 	t.Strimzi, _, _ = strings.Cut(t.Strimzi, " && ")
-	if strings.HasPrefix(first, topicconfig.AlterTopic) {
+	if strings.HasPrefix(first, topicconfig.AlterTopic.String()) {
 		t.Command, t.Notes = strings.Clone(first), "Raise the retention, unless it is already higher."
 	}
 }

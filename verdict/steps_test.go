@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -45,13 +46,13 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 			c := newCluster(t)
 			test.arrange(c)
 			v := c.after(0)
-			message := wording.Message(v.Decision, wording.NoLogin)
+			message := wording.Message(v.Decision, shell.NoLogin)
 			want := `^.*\n` + strings.Join(test.steps, `\n`) + `$`
 			if !regexp.MustCompile(want).MatchString(message) || strings.Contains(message, "&&") {
 				t.Errorf("got  %s\nwant %s", message, want)
 			}
 			restored := new(verdict.Judge).Restore(verdict.Save(c.last, wording.ToSave))
-			got, want := wording.Message(restored[0].Alerts[0].Decision, wording.NoLogin), wording.Message(v.Alerts[0].Decision, wording.NoLogin)
+			got, want := wording.Message(restored[0].Alerts[0].Decision, shell.NoLogin), wording.Message(v.Alerts[0].Decision, shell.NoLogin)
 			if isShortened := !strings.Contains(want, wording.Of(v.Alerts[0].Decision).What); isShortened {
 				got, want = got[strings.Index(got, "\n")+1:], want[strings.Index(want, "\n")+1:] // Only the steps must be the same.
 			}

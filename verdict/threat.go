@@ -149,6 +149,9 @@ func threatOf(r *risks, c *condition) Threat {
 		t.MaxLag, t.WaitedOver = r.maxLag, roundWait(c.waited, r.maxLag)
 	case Skipped:
 		t.Jump = jumpOf(r.situation)
+		if wasRewound := t.Jump.FellShort || t.Jump.AfterRewind; !wasRewound {
+			t.Jump.Skipped = max(t.Jump.Skipped, skippedBeforeDeletion(r.previous))
+		}
 		t.Jump.Warns = slices.ContainsFunc(r.conditions, func(c condition) bool { return c.id == skippedWarning() })
 	case Lost:
 		// FirstUnread is known only for a group that must read the topic, and Committed is the committed offset.
@@ -318,4 +321,15 @@ func jumpOf(s *situation) *Jump {
 		}
 	}
 	return jump
+}
+
+// skippedBeforeDeletion returns the size of a jump as the last verdict gave it, once retention has begun to delete its records.
+// A partition on which none is left drops out of the losses, although it was a part of the jump.
+func skippedBeforeDeletion(previous []Alert) (skipped int64) {
+	for _, a := range previous {
+		if jump := a.Decision.Threat.Jump; jump != nil && jump.Readable < jump.Skipped {
+			skipped = max(skipped, jump.Skipped)
+		}
+	}
+	return skipped
 }

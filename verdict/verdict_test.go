@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
@@ -247,8 +248,8 @@ func TestVerdicts(t *testing.T) {
 				t.Errorf("the status page lacks %q: %s", test.pageSays, what)
 			}
 			for _, part := range test.says {
-				if !strings.Contains(wording.Message(v.Decision, wording.NoLogin), part) {
-					t.Errorf("the message lacks %q: %s", part, wording.Message(v.Decision, wording.NoLogin))
+				if !strings.Contains(wording.Message(v.Decision, shell.NoLogin), part) {
+					t.Errorf("the message lacks %q: %s", part, wording.Message(v.Decision, shell.NoLogin))
 				}
 			}
 		})
@@ -332,7 +333,7 @@ func TestALongCommandStaysOutOfTheMessage(t *testing.T) {
 		c.skip(&c.report.Pairs[partition], 1, hour)
 	}
 	command := wording.RewindCommand(c.plan())
-	message := wording.Message(c.last[0].Decision, wording.NoLogin)
+	message := wording.Message(c.last[0].Decision, shell.NoLogin)
 	if len(message) > 1000 || strings.Contains(message, "printf") || !strings.Contains(command, "orders,199,2000") {
 		t.Error(message)
 	}

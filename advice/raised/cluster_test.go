@@ -179,7 +179,7 @@ func (c *cluster) want(command string, phrases ...string) {
 	if command != "" {
 		command = alter + command
 	}
-	if r.Command != command || r.Safe != (command != "") || r.Safe != (r.Strimzi != "") || r.Safe != strings.HasSuffix(r.Message, ":") {
+	if r.Command.String() != command || r.Safe != (command != "") || r.Safe != (r.Strimzi != "") || r.Safe != strings.HasSuffix(r.Message, ":") {
 		c.t.Errorf("got %+v\nwant the command %q", r, command)
 	}
 	if r.Settling != strings.Contains(r.Message, "would lose no records now") || r.Unknown != strings.Contains(r.Message, "is unknown: ") {

@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/verdict/objection"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -24,9 +25,12 @@ type Raise struct {
 	// Message describes the raise in whole sentences, and changes only when the facts do. It ends with a colon if there
 	// is a Command.
 	Message string
+	// Sentences is Message with a full stop in place of that colon. It is empty unless Safe is set.
+	Sentences string
 	// Command is a shell command that restores the old retention. Strimzi makes the same change through the topic's
 	// KafkaTopic resource. Both are empty unless Safe is set.
-	Command, Strimzi string
+	Command shell.Line
+	Strimzi string
 	// Caution has a sentence for each objection that is only named. It may be empty.
 	Caution string
 
@@ -51,7 +55,7 @@ func (r Raise) Notice(rollbackCommand string) string {
 	if !r.Safe {
 		return r.Message
 	}
-	return strings.TrimSuffix(r.Message, ":") + ". Run this and do what it says:\n" + rollbackCommand + "\nOr use Kafka's tool, which checks nothing:"
+	return r.Sentences + " Run this and do what it says:\n" + rollbackCommand + "\nOr use Kafka's tool, which checks nothing:"
 }
 
 // IsFor reports whether the topic was raised for a group. If that is unknown, it goes by whether the group reads the topic.
@@ -67,7 +71,7 @@ func (r Raise) Outdated() Raise {
 // with returns the raise with its objections, and with all that follows from them.
 func (r Raise) with(all objection.List) Raise {
 	r.Objections, r.Safe = all, all.Allows()
-	r.Settling, r.Unknown, r.Command, r.Strimzi, r.Caution = false, false, "", "", ""
+	r.Settling, r.Unknown, r.Command, r.Strimzi, r.Caution, r.Sentences = false, false, shell.Line{}, "", "", ""
 	if !r.Safe {
 		first := all.Blocking()[0]
 		r.Settling, r.Unknown = first.Kind == objection.Settling, first.Effect == objection.Doubts
@@ -79,10 +83,11 @@ func (r Raise) with(all objection.List) Raise {
 	}
 	cautions := cautionsOf(all)
 	r.Caution = strings.Join(cautions, " ")
-	r.Message = strings.Join(slices.Concat([]string{r.change, "The old retention is safe again."}, r.wayBack.notes, cautions, []string{
+	text := strings.Join(slices.Concat([]string{r.change, "The old retention is safe again."}, r.wayBack.notes, cautions, []string{
 		"To keep the raise, do nothing: this notice ends after " + human.Duration(keptAfterSafe) + ".",
-		"The rollback deletes " + advice.RecordsBeyond(r.wayBack.limits.Age, r.wayBack.limits.Size) + ":",
+		"The rollback deletes " + advice.RecordsBeyond(r.wayBack.limits.Age, r.wayBack.limits.Size),
 	}), " ")
+	r.Message, r.Sentences = text+":", text+"."
 	r.Command, r.Strimzi = r.wayBack.command.Shell, r.wayBack.command.Strimzi
 	return r
 }

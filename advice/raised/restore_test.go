@@ -23,7 +23,7 @@ func TestAnAcceptedLossClearsOnlyItsOwnGroup(t *testing.T) {
 	}
 	c.run(15 * minute)
 	got := c.restore("audit")
-	if got.Refusal != "" || len(got.GivesUp) != 1 || !strings.Contains(got.GivesUp[0], "group audit") || got.Command.Shell != alter+inherit {
+	if got.Refusal != "" || len(got.GivesUp) != 1 || !strings.Contains(got.GivesUp[0], "group audit") || got.Command.Shell.String() != alter+inherit {
 		t.Errorf("got %+v", got)
 	}
 	c.want("", "--accept-loss=audit")

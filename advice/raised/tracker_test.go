@@ -217,7 +217,7 @@ func TestSafeIsWithdrawnAtOnceAndReturnsLate(t *testing.T) {
 			c.run(10 * minute)
 			c.want("")
 			c.recover(inherit)
-			if r := c.raises[0].Outdated(); r.Safe || r.Command != "" || r.Strimzi != "" || !strings.Contains(r.Message, "to 2d while a group was at risk. Whether") {
+			if r := c.raises[0].Outdated(); r.Safe || !r.Command.IsEmpty() || r.Strimzi != "" || !strings.Contains(r.Message, "to 2d while a group was at risk. Whether") {
 				t.Errorf("outdated, it is %+v", r)
 			}
 		})

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict/topicconfig"
-	"kafka-retention-exporter/verdict/wording"
 )
 
 // This file works out the limits that a rollback would restore.
@@ -90,11 +90,8 @@ func (r *record) rememberedLimits() (limits [numLimits]Limit) {
 
 // whatIfCommand returns the command that judges a rollback by all groups and partitions.
 func (r *record) whatIfCommand(p wayBack, s *model.Snapshot) string {
-	words := []string{`kafka-retention-exporter whatif --kafka.brokers="$BOOTSTRAP"`}
-	if s.Secured {
-		words = append(words, wording.LoginOption)
-	}
-	words = append(words, "--topic="+human.ShellWord(r.Topic))
+	start := shell.Address("kafka-retention-exporter whatif --kafka.brokers=" + shell.Bootstrap)
+	words := []string{start.For(shell.Login(s.Secured)), "--topic=" + human.ShellWord(r.Topic)}
 	for i, k := range topicconfig.Keys() {
 		if r.Limits[i].Raised {
 			words = append(words, fmt.Sprintf("--set=%s=%d", k, p.limits.Get(k)))

@@ -39,7 +39,7 @@ func (r Remark) String() string {
 		text = fmt.Sprintf("it replayed %s of records on %s, which is more than the topic would keep", human.Duration(r.Replay.Largest), Day(r.Replay.At))
 	case unwatched:
 		text = fmt.Sprintf("it seems to read with pauses, and was watched for only %s, so a pause may outlast the new retention. "+
-			"Ask with --from once an exporter has watched it for %s. If it is retired, set required: false",
+			"Ask an exporter once it has watched it for %s, on its status page or with --from. If it is retired, set required: false",
 			human.Duration(r.Watched), human.Duration(r.toWatch))
 	case standing:
 		return r.Standing.About(r.Group)

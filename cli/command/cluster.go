@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"time"
@@ -173,9 +174,15 @@ func (c *Cluster) SetAlerts(settings alertconfig.Settings) { c.alerts = &setting
 // NoHorizon makes a check look 24 hours ahead. A critical verdict then counts as a risk even beyond them.
 const NoHorizon = query.NoHorizon
 
-// Check returns what is at risk within a horizon.
+// Check returns what is at risk within a horizon. Its commands have the login option if the cluster needs one.
 func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check, error) {
-	return query.Check(c.engine.ResultUnder(*c.alerts), now(), within, query.Filter{}).Collect(), nil
+	return query.Check(c.engine.ResultUnder(*c.alerts), now(), within, query.Filter{}, true).Collect(), nil
+}
+
+// CheckJSON returns the exit code of Check, and a function that writes its JSON, whose commands have no login option.
+func (c *Cluster) CheckJSON(_ context.Context, within time.Duration) (exit int, write func(io.Writer) error, err error) {
+	check := query.Check(c.engine.ResultUnder(*c.alerts), now(), within, query.Filter{}, false)
+	return check.Exit(), check.WriteJSON, nil
 }
 
 // WhatIf returns what the trials would delete. It looks up the first surviving record of each

@@ -130,11 +130,7 @@ func fetch(ctx context.Context, endpoint *url.URL, read func(*http.Response) err
 	}
 	defer func() { _ = res.Body.Close() }()
 	if res.StatusCode != http.StatusOK {
-		explanation := explainStatus(res, endpoint)
-		if rejectsParameter(explanation) {
-			return errTooOld
-		}
-		return fmt.Errorf("%d %s: %s", res.StatusCode, http.StatusText(res.StatusCode), explanation)
+		return fmt.Errorf("%d %s: %s", res.StatusCode, http.StatusText(res.StatusCode), explainStatus(res, endpoint))
 	}
 	if strings.HasPrefix(res.Header.Get("Content-Type"), "text/html") {
 		return errors.New("the response is HTML, perhaps a login page: the server is not a kafka-retention-exporter")
@@ -156,7 +152,7 @@ func explainStatus(res *http.Response, endpoint *url.URL) string {
 		password, _ := endpoint.User.Password()
 		token := strings.TrimPrefix(res.Request.Header.Get("Authorization"), "Basic ")
 		echoes := slices.ContainsFunc([]string{password, token, "api/v1"}, func(s string) bool { return s != "" && strings.Contains(line, s) })
-		isUnknownRoute := lacksPlan && !strings.Contains(line, "group") && !strings.Contains(line, "topic")
+		isUnknownRoute := line == "404 page not found" // net/http writes this.
 		if line != "" && line[0] != '<' && !echoes && !isUnknownRoute && !strings.ContainsFunc(line, unicode.IsControl) {
 			return line
 		}

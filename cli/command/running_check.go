@@ -20,13 +20,13 @@ func (r Running) Only(filter query.Filter) Running {
 
 // Check returns what is at risk within a horizon.
 func (r Running) Check(ctx context.Context, within time.Duration) (answers.Check, error) {
-	return r.check(ctx, within, func(c *answers.Check) target { return target{result: c} })
+	return r.check(ctx, within, true, func(c *answers.Check) target { return target{result: c} })
 }
 
 // CheckSummary is Check without the risks and unknown pairs that make no difference to [answers.Check.Summary].
 // Its memory grows with the verdicts, not with the pairs.
 func (r Running) CheckSummary(ctx context.Context, within time.Duration) (answers.Check, error) {
-	return r.check(ctx, within, func(c *answers.Check) target { return target{result: c, keep: neededBySummary(c)} })
+	return r.check(ctx, within, true, func(c *answers.Check) target { return target{result: c, keep: neededBySummary(c)} })
 }
 
 // neededBySummary returns whether the summary of c needs the next item.
@@ -56,7 +56,7 @@ func neededBySummary(c *answers.Check) func(item any) bool {
 func (r Running) CheckJSON(ctx context.Context, within time.Duration) (exit int, write func(io.Writer) error, err error) {
 	var text bytes.Buffer
 	compressor, _ := flate.NewWriter(&text, flate.BestSpeed) // the level is valid
-	out, err := r.check(ctx, within, func(c *answers.Check) target {
+	out, err := r.check(ctx, within, false, func(c *answers.Check) target {
 		return target{result: c, keep: func(any) bool { return false }, text: compressor}
 	})
 	if err != nil {
@@ -70,13 +70,16 @@ func (r Running) CheckJSON(ctx context.Context, within time.Duration) (exit int,
 }
 
 // check asks for the result, which into says how to decode.
-func (r Running) check(ctx context.Context, within time.Duration, into func(*answers.Check) target) (out answers.Check, err error) {
+func (r Running) check(ctx context.Context, within time.Duration, addsLogin bool, into func(*answers.Check) target) (out answers.Check, err error) {
 	params := r.filter.Params()
+	if addsLogin {
+		params.Set("login", "true")
+	}
 	if within != NoHorizon {
 		params.Set("within", within.String())
 	}
 	err = r.get(ctx, "check", params, &out.Exit, into(&out))
-	if err == nil && isOutdatedCheck(out) {
+	if err == nil && out.Verdicts == nil {
 		return answers.Check{Exit: answers.ExitUnsure}, errTooOld
 	}
 	return out, err

@@ -2,15 +2,10 @@ package command
 
 import (
 	"errors"
-	"fmt"
 	"io"
-	"net/http"
-	"net/http/httptest"
-	"strings"
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 )
 
@@ -23,11 +18,9 @@ func answering(t *testing.T, body string) Running {
 
 func TestCheckRefusesAnExporterThatIsTooOld(t *testing.T) {
 	for body, want := range map[string]error{
-		`{"exit":0,"risks":[]}`:                                                  errTooOld,
-		`{"exit":1,"verdicts":[{"command":"raise\nreset"}]}`:                     errTooOld,
-		`{"exit":1,"verdicts":[{"command":"reset","command_notes":"Stop it."}]}`: errTooOld,
-		`{"exit":0,"verdicts":[]}`:                                               nil,
-		`{"exit":1,"verdicts":[{"command":"raise"}]}`:                            nil,
+		`{"exit":0,"risks":[]}`:                       errTooOld,
+		`{"exit":0,"verdicts":[]}`:                    nil,
+		`{"exit":1,"verdicts":[{"command":"raise"}]}`: nil,
 		`{"exit":1,"verdicts":[{"command":"reset","command_notes":"Stop it.","steps":[{"command":"reset"}]}],"risks":[{"urgency":"lost"}]}`: nil,
 	} {
 		running := answering(t, body)
@@ -54,20 +47,5 @@ func TestPlanOutageRefusesAnExporterThatIsTooOld(t *testing.T) {
 		if !errors.Is(err, want) {
 			t.Errorf("%s: got %v, want %v", body, err, want)
 		}
-	}
-}
-
-func TestAnExporterThatRejectsAParameterIsTooOld(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		http.Error(w, "unknown parameter group.name; this route takes within", http.StatusBadRequest)
-	}))
-	defer server.Close()
-	running, err := Ask(server.URL)
-	if err != nil {
-		t.Fatal(err)
-	}
-	got, err := running.Only(query.Filter{GroupNames: []string{"billing"}}).Check(t.Context(), time.Hour)
-	if got.Exit != answers.ExitUnsure || !strings.Contains(fmt.Sprint(err), "the exporter is too old") {
-		t.Errorf("exit %d, %v", got.Exit, err)
 	}
 }

@@ -65,6 +65,9 @@ func New(config Config) (*Connector, error) {
 	return &Connector{config: config, tls: dialer}, nil
 }
 
+// IsSecured reports whether it uses TLS or SASL.
+func (c *Connector) IsSecured() bool { return c.config.TLS != nil || c.config.SASL != nil }
+
 // NewClient creates a client for requests with a deadline; extra overrides its options. It connects at
 // the first request.
 func (c *Connector) NewClient(extra ...kgo.Opt) (*kgo.Client, error) {

@@ -3,9 +3,9 @@
 package view
 
 import (
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
-	"kafka-retention-exporter/verdict/wording"
 )
 
 // View is a State at one point in time. Its verdicts, raises, findings and volumes are nil once they are too old. Its
@@ -46,7 +46,7 @@ func newView(s *State, fresh Freshness) *View {
 }
 
 // Login returns whether a command that a person pastes must log in.
-func (v *View) Login() wording.Login { return wording.Login(v.Snapshot != nil && v.Snapshot.Secured) }
+func (v *View) Login() shell.Login { return shell.Login(v.Snapshot != nil && v.Snapshot.Secured) }
 
 // countDropped corrects Unknown for the pairs that are stale or over the limit, and ends the view when the next
 // forecast goes stale.

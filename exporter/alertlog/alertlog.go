@@ -12,6 +12,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/engine/history"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/historytext"
 	"kafka-retention-exporter/verdict"
@@ -41,7 +42,7 @@ func New(logger *slog.Logger, exporterURL string) *Log {
 }
 
 // Update logs what a poll has changed.
-func (l *Log) Update(r *engine.Result, login wording.Login) {
+func (l *Log) Update(r *engine.Result, login shell.Login) {
 	now := r.History.At
 	l.writeEntries(r.History.New)
 	for _, firing := range r.History.Firing {
@@ -111,7 +112,7 @@ func (l *Log) due(now model.Instant) []*line {
 	return all[:min(len(all), maxLines)]
 }
 
-func (l *Log) write(a *line, login wording.Login, now model.Instant) {
+func (l *Log) write(a *line, login shell.Login, now model.Instant) {
 	event := a.event(now)
 	attributes := []any{
 		"event", event, "severity", a.Severity, "alert", a.Alert, "group", a.Group, "topic", a.Topic, "owner", a.Owner,

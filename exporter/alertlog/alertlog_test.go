@@ -8,12 +8,12 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/engine/history"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
-	"kafka-retention-exporter/verdict/wording"
 )
 
 // polledLog is a log behind a recorder, with a poll every 30 s.
@@ -36,7 +36,7 @@ func (l *polledLog) poll(verdicts ...verdict.Verdict) string {
 	l.now = l.now.Add(30_000)
 	l.text.Reset()
 	poll := history.Poll{Now: l.now, Snapshot: &model.Snapshot{}, Report: &forecast.Report{Losses: l.losses}, Verdicts: verdicts}
-	l.Update(&engine.Result{History: l.recorder.Update(&poll)}, wording.NoLogin)
+	l.Update(&engine.Result{History: l.recorder.Update(&poll)}, shell.NoLogin)
 	return l.text.String()
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/connection/acl"
+	"kafka-retention-exporter/internal/shell"
 )
 
 // transactionTimeout is the timeout of each transaction on the state topic. It limits how long the open transaction of
@@ -120,6 +121,7 @@ func (c *Client) checkCompacted(ctx context.Context, broker int32) error {
 			Advice:    "if only protect uses it, make it compacted",
 			Tool:      "kafka-configs.sh",
 			Arguments: fmt.Sprintf(`--alter --entity-type topics --entity-name %s --add-config %s=compact`, c.stateTopic, key),
+			login:     shell.Login(c.connector.IsSecured()),
 		}
 	}
 	return nil

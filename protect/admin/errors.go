@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/connection/acl"
 	"kafka-retention-exporter/connection/kafkaconn"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/execute"
 )
@@ -36,6 +37,7 @@ type StateTopicError struct {
 	// Tool is the Kafka script that carries out the advice, and Arguments are its arguments without the connection
 	// options. Both are empty if no command can fix the problem.
 	Tool, Arguments string
+	login           shell.Login
 }
 
 // Command returns the shell command that fixes the problem, or "" if there is none. connection holds the options with
@@ -51,7 +53,7 @@ func (e *StateTopicError) Error() string {
 	if e.Tool == "" {
 		return e.Problem + "; " + e.Advice
 	}
-	return e.Problem + "; " + e.Advice + ": " + e.Command(`--bootstrap-server "$BOOTSTRAP"`)
+	return e.Problem + "; " + e.Advice + ": " + shell.Tool(e.Tool).For(e.login) + " " + e.Arguments
 }
 
 // requestError wraps the error of a failed request. Its text names only the kind of failure, without addresses or

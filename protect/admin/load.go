@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/connection/acl"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/protect"
 )
 
@@ -87,6 +88,7 @@ func (c *Client) locateStateTopic(ctx context.Context) error {
 			Tool:    "kafka-topics.sh",
 			Arguments: fmt.Sprintf(`--create --topic %s --partitions 1 --replication-factor %d --config cleanup.policy=compact`,
 				c.stateTopic, min(3, len(m.brokers))),
+			login: shell.Login(c.connector.IsSecured()),
 		}
 	case errors.As(err, new(*DeniedError)):
 		// The Describe ACL is missing. Report Read as missing instead, because it is needed anyway and implies

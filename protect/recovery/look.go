@@ -215,10 +215,11 @@ func (l *look) seeOffset(o *plan.PlannedOffset, log execute.Log) {
 		o.Reason, o.DependsOnReset = plan.OffsetKept, false
 	}
 	mustNowMove := o.Reason.Moves() && !polled.Reason.Moves()
-	// The plan's deadline is not for an offset that someone else has set or moved back.
+	// The plan's deadline is not for an offset that someone else has set or moved back. Nor has it the expiry of a first commit.
 	isEarlier := hasCommit && commit.Offset < polled.Committed.Or(polled.Target)
-	l.differs = l.differs || mustNowMove || isEarlier
-	if isEarlier {
+	isFirst := hasCommit && !polled.Committed.IsKnown()
+	l.differs = l.differs || mustNowMove || isEarlier || isFirst
+	if isEarlier || isFirst {
 		l.plan.Expiry = model.Maybe[model.Instant]{}
 	}
 }

@@ -5,9 +5,9 @@ import (
 	"math"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/logs"
-	"kafka-retention-exporter/verdict/wording"
 )
 
 // The exit codes.
@@ -50,9 +50,9 @@ type Check struct {
 	// GroupsWithoutOffsets counts the groups that have unread records, and whose offsets went so long ago that they have no verdict.
 	// It comes only from a running exporter. Such a group is also in `risks` if its first loss is within `within_seconds`.
 	GroupsWithoutOffsets int `json:"groups_without_offsets,omitempty"`
-	// NeedsLogin is true if the exporter uses TLS or SASL. The commands in the JSON then need a login option, which only the text
-	// adds.
-	NeedsLogin wording.Login `json:"needs_login,omitempty"`
+	// NeedsLogin is true if the exporter uses TLS or SASL. The commands then need a login option, which they have only with
+	// `login=true`.
+	NeedsLogin shell.Login `json:"needs_login,omitempty"`
 }
 
 // Risk is a pair that has lost records or is predicted to.
@@ -134,15 +134,15 @@ func (c Check) risksByName() map[model.ReaderKey][]Risk {
 
 func (r Risk) key() model.ReaderKey { return model.ReaderKey{Group: r.Group, Topic: r.Topic} }
 
-func riskOf(r advice.Risk) Risk {
+func riskOf(r advice.Risk, login shell.Login) Risk {
 	note := advice.NoteOn(r.Pair)
 	out := Risk{
 		Group: r.Key.Group, Topic: r.Key.Topic, Partition: r.Key.Partition, State: stateAtRisk,
 		Deadline: at(r.Deadline), Floor: When{r.IfStopped.Floor}, Records: number(advice.Unread(r.Pair)), Bytes: number(r.Backlog.Bytes), Lost: r.Losses.Lost,
-		Status: r.Status.String(), Note: note.Text, Command: note.Command, Preview: note.Preview,
+		Status: r.Status.String(), Note: note.Text, Command: note.Command.For(login), Preview: note.Preview.For(login),
 		Nominal: r.Log.Basis.Has(logs.Nominal), AtMost: r.MayLoseSooner(),
 	}
-	if note.Command != "" {
+	if !note.Command.IsEmpty() {
 		out.Note += " " + note.Condition + ", review its offsets, then delete them. The deletion has no dry run."
 	}
 	if rule, ok := r.IfStopped.Rule.Get(); ok {

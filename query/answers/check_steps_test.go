@@ -19,14 +19,3 @@ func TestAnAbandonedGroupIsReviewedOnce(t *testing.T) {
 		t.Errorf("%v:\n%s", err, &out)
 	}
 }
-
-func TestTheLoginEntersOnlyCommands(t *testing.T) {
-	const name = `a.sh --bootstrap-server x`
-	command := `kafka-retention-exporter recover '` + name + `' --kafka.brokers="$BOOTSTRAP"`
-	check := answers.Check{NeedsLogin: true, Verdicts: []answers.Verdict{{Group: name, Command: command}}}
-	var out strings.Builder
-	err := check.Table(&out)
-	if text := out.String(); err != nil || strings.Count(text, "--command-config") != 1 || !strings.Contains(text, command+" --command-config") {
-		t.Errorf("%v:\n%s", err, text)
-	}
-}

@@ -10,12 +10,12 @@ import (
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/advice/visibility"
 	"kafka-retention-exporter/internal/jsonstream"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/plan"
-	"kafka-retention-exporter/verdict/wording"
 )
 
 // CheckStream is a Check whose verdicts, risks and unknown pairs are computed as they are read.
@@ -25,16 +25,18 @@ type CheckStream struct {
 	risks    iter.Seq[Risk]
 	unsure   iter.Seq[Unsure]
 	atRisk   map[model.ReaderKey]bool
+	login    shell.Login // for the commands
 }
 
 // NewCheckStream builds the result for a horizon. A nil report means that the cluster was not reached. The report must not
-// change while the result is in use.
-func NewCheckStream(s *model.Snapshot, report *forecast.Report, findings []advice.Finding, within model.Millis) CheckStream {
-	out := CheckStream{rest: Check{
-		Exit: ExitUnsure, WithinSeconds: float64(within) / 1000,
-		Risks: []Risk{}, Findings: Findings(findings), Unsure: []Unsure{}, Problems: problems(s),
+// change while the result is in use. With addsLogin, the commands have the login option if the cluster needs one.
+func NewCheckStream(s *model.Snapshot, report *forecast.Report, findings []advice.Finding, within model.Millis, addsLogin bool) CheckStream {
+	needsLogin := s != nil && s.Secured
+	login := shell.Login(needsLogin && addsLogin)
+	out := CheckStream{login: login, rest: Check{
+		Exit: ExitUnsure, WithinSeconds: float64(within) / 1000, NeedsLogin: shell.Login(needsLogin),
+		Risks: []Risk{}, Findings: Findings(findings, login), Unsure: []Unsure{}, Problems: problems(s),
 	}}
-	out.rest.NeedsLogin = wording.Login(s != nil && s.Secured)
 	if report == nil {
 		return out
 	}
@@ -44,6 +46,7 @@ func NewCheckStream(s *model.Snapshot, report *forecast.Report, findings []advic
 		out.rest.Groups = len(s.Groups)
 	}
 	pairs := checkPairs(report, within)
+	pairs.login = login
 	out.risks, out.unsure, out.atRisk = pairs.allRisks, pairs.allUnsure, pairs.atRisk
 	caveats := append(visibility.LeftToOthers(s, ""), visibility.Untold(s)...)
 	out.rest.Problems = append(out.rest.Problems, caveats...)
@@ -85,7 +88,7 @@ func (c CheckStream) WithVerdicts(verdicts []verdict.Verdict, pair func(int) for
 	c.rest.Verdicts = []Verdict{}
 	c.verdicts = func(yield func(Verdict) bool) {
 		for _, v := range listed {
-			if !yield(NewVerdict(v, pair, now)) {
+			if !yield(NewVerdict(v, pair, now, c.login)) {
 				return
 			}
 		}
@@ -133,14 +136,14 @@ func followedBy[T any](earlier iter.Seq[T], more []T) iter.Seq[T] {
 func (c CheckStream) WithGroupsWithoutOffsets(count int, risks []advice.Risk) CheckStream {
 	c.rest.GroupsWithoutOffsets = count
 	if earlier := c.risks; len(risks) > 0 {
-		c.rest.Exit, c.risks = ExitRisk, followedBy(earlier, convert(risks, riskOf))
+		c.rest.Exit, c.risks = ExitRisk, followedBy(earlier, convert(risks, func(r advice.Risk) Risk { return riskOf(r, c.login) }))
 	}
 	return c
 }
 
 // WithRaises adds raises, which do not change the exit code.
 func (c CheckStream) WithRaises(raises []raised.Raise) CheckStream {
-	c.rest.Raises = Raises(raises)
+	c.rest.Raises = Raises(raises, c.login)
 	return c
 }
 
@@ -158,6 +161,9 @@ func (c CheckStream) WithExtensions(extensions map[string]plan.Extension) CheckS
 	}
 	return c
 }
+
+// Exit returns Check.Exit.
+func (c CheckStream) Exit() int { return c.rest.Exit }
 
 // Collect computes the whole result.
 func (c CheckStream) Collect() Check {
@@ -187,6 +193,7 @@ func (c CheckStream) WriteJSON(w io.Writer) error {
 type checkedPairs struct {
 	report           *forecast.Report
 	within           model.Millis
+	login            shell.Login
 	risks            []dueIndex // soonest first
 	unsure           []int
 	unreadableGroups []string
@@ -231,7 +238,7 @@ func (p *checkedPairs) allRisks(yield func(Risk) bool) {
 		inDoubt[loss.Key()] += a.GoneRecords - a.CertainRecords
 	}
 	for _, r := range p.risks {
-		risk := riskOf(p.at(r.index))
+		risk := riskOf(p.at(r.index), p.login)
 		key := p.report.Key(r.index)
 		risk.Backfill, risk.BackfillInDoubt = backfill[key], inDoubt[key]
 		if !yield(risk) {

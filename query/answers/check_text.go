@@ -9,6 +9,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -20,7 +21,7 @@ const maxExplanations = 10
 // many rows of a kind, and the findings that concern the rows. The time left counts from c.At, or from now if that is unknown.
 func (c Check) Summary(w io.Writer, now model.Instant) error {
 	p, entries := newPrinter(w), c.entries(c.At.Or(now))
-	p.brief, p.login = true, c.NeedsLogin
+	p.brief = true
 	writeTotals(p, entries)
 	foldsEntries := writeEntries(p, entries)
 	omitsExplanations := writeFirstExplanations(p, entries)
@@ -68,7 +69,6 @@ func findingsThatConcern(entries []entry, all []Finding) []Finding {
 // Table writes a row for each partition at risk, with exact times and sizes, and every explanation and finding.
 func (c Check) Table(w io.Writer) error {
 	p, entries := newPrinter(w), c.entries(c.At.Or(model.InstantOf(time.Now())))
-	p.login = c.NeedsLogin
 	writeTotals(p, entries)
 	writePartitions(p, entries, c.risksByName())
 	writeAllExplanations(p, entries)
@@ -115,8 +115,8 @@ func writeNote(p *printer, risks []Risk) {
 
 func writeDeletion(p *printer, review, deletion string) {
 	if deletion != "" {
-		p.linef("  review: %s", p.login.AddTo(review))
-		p.linef("  delete: %s", p.login.AddTo(deletion))
+		p.linef("  review: %s", review)
+		p.linef("  delete: %s", deletion)
 	}
 }
 
@@ -124,7 +124,7 @@ func (f Finding) writeAdvice(p *printer) {
 	p.linef("  %s", cmp.Or(f.Effect, f.Consequence))
 	label := "fix:"
 	for _, fix := range f.fixes() {
-		p.linef("  %-4s %s", label, p.login.AddTo(fix.ShellLine()))
+		p.linef("  %-4s %s", label, fix.ShellLine(shell.NoLogin))
 		label = "or:"
 	}
 	p.strimzi(f.fixes()...)

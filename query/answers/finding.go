@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -32,12 +33,12 @@ type Finding struct {
 }
 
 // Findings converts findings to their JSON form. The result is never nil.
-func Findings(findings []advice.Finding) []Finding {
+func Findings(findings []advice.Finding, login shell.Login) []Finding {
 	out := []Finding{}
 	for _, f := range findings {
 		one := Finding{Topic: f.Topic, Finding: f.Kind.String(), Evidence: f.Evidence, Consequence: f.Consequence}
 		for i, fix := range f.Cure {
-			one.Cure = append(one.Cure, fix.Shell)
+			one.Cure = append(one.Cure, fix.Shell.For(login))
 			if fix.Comment != "" {
 				one.Effect = f.Consequence
 				one.Consequence += fmt.Sprintf(" Note on fix %d: %s.", i+1, fix.Comment)
@@ -64,8 +65,8 @@ func listIfAny(fixes []topicconfig.Command, field func(topicconfig.Command) stri
 // fixes returns each Cure with its patch and its note.
 func (f Finding) fixes() []topicconfig.Command {
 	fixes := make([]topicconfig.Command, len(f.Cure))
-	for i, shell := range f.Cure {
-		fixes[i].Shell = shell
+	for i, cure := range f.Cure {
+		fixes[i].Shell = shell.Text(cure)
 		if i < len(f.Strimzi) {
 			fixes[i].Strimzi = f.Strimzi[i]
 		}

@@ -6,14 +6,15 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 func TestCommandOfAFindingHasNoComment(t *testing.T) {
-	fixes := []topicconfig.Command{{Shell: "unset"}, {Shell: "alter", Strimzi: "patch", Comment: "keeps 1 day"}}
-	got := answers.Findings([]advice.Finding{{Cure: fixes}, {Cure: fixes[:1]}})
+	fixes := []topicconfig.Command{{Shell: shell.Text("unset")}, {Shell: shell.Text("alter"), Strimzi: "patch", Comment: "keeps 1 day"}}
+	got := answers.Findings([]advice.Finding{{Cure: fixes}, {Cure: fixes[:1]}}, shell.NoLogin)
 	if f := got[0]; !slices.Equal(f.Cure, []string{"unset", "alter"}) || !slices.Equal(f.Strimzi, []string{"", "patch"}) || !slices.Equal(f.Notes, []string{"", "keeps 1 day"}) {
 		t.Errorf("got %+v", f)
 	}
@@ -24,9 +25,9 @@ func TestCommandOfAFindingHasNoComment(t *testing.T) {
 
 // The client of 40f5f17 prints a finding's consequence and fixes, but does not know its notes.
 func TestConsequenceOfAFindingEndsWithItsNotes(t *testing.T) {
-	finding := advice.Finding{Consequence: "It grows.", Cure: []topicconfig.Command{{Shell: "unset"}, {Shell: "alter", Comment: "deletes old records"}}}
+	finding := advice.Finding{Consequence: "It grows.", Cure: []topicconfig.Command{{Shell: shell.Text("unset")}, {Shell: shell.Text("alter"), Comment: "deletes old records"}}}
 	const want = "It grows. Note on fix 2: deletes old records."
-	if got := answers.Findings([]advice.Finding{finding})[0]; got.Consequence != want || got.Effect != "It grows." {
+	if got := answers.Findings([]advice.Finding{finding}, shell.NoLogin)[0]; got.Consequence != want || got.Effect != "It grows." {
 		t.Errorf("got %+v, want %q", got, want)
 	}
 }
@@ -36,9 +37,9 @@ func TestTextOfAFindingKeepsItsNotes(t *testing.T) {
 		Topic: "orders", Kind: advice.InertRetention,
 		Consequence: "It grows.",
 		Cure: []topicconfig.Command{
-			{Shell: "unset", Strimzi: "unpatch"},
-			{Shell: "alter", Strimzi: "patch", Comment: "deletes old records"},
-			{Shell: "restart", Comment: "takes a minute"},
+			{Shell: shell.Text("unset"), Strimzi: "unpatch"},
+			{Shell: shell.Text("alter"), Strimzi: "patch", Comment: "deletes old records"},
+			{Shell: shell.Text("restart"), Comment: "takes a minute"},
 		},
 	}
 	check := newCheck(nil, &forecast.Report{At: noon}, []advice.Finding{finding}, 60_000)

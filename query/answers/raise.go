@@ -3,6 +3,7 @@ package answers
 import (
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -16,10 +17,10 @@ type Raise struct {
 }
 
 // Raises converts raises to their JSON form. The result is never nil.
-func Raises(raises []raised.Raise) []Raise {
+func Raises(raises []raised.Raise, login shell.Login) []Raise {
 	out := []Raise{}
 	for _, r := range raises {
-		out = append(out, Raise{r.Topic, r.Safe, r.Message, r.Command, r.Strimzi})
+		out = append(out, Raise{r.Topic, r.Safe, r.Message, r.Command.For(login), r.Strimzi})
 	}
 	return out
 }
@@ -41,7 +42,7 @@ func writeRaises(p *printer, rows [][]Raise) {
 		}
 		p.linef("  %s", r.Message)
 		if r.Command != "" {
-			p.linef("    %s", p.login.AddTo(r.Command))
+			p.linef("    %s", r.Command)
 			p.strimzi(topicconfig.Command{Strimzi: r.Strimzi})
 		}
 		if len(raises) > 1 {

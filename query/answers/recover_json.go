@@ -57,7 +57,7 @@ type offsetJSON struct {
 	Topic     string            `json:"topic"`            // Topic is the topic's name.
 	Partition int32             `json:"partition"`        // Partition is the partition's number.
 	From      Number            `json:"from"`             // From is the old offset, or null if the group had none.
-	To        Number            `json:"to"`               // To is the new offset, or null if it cannot be told.
+	To        Number            `json:"to"`               // To is the new offset, or null if it is unknown.
 	Reason    plan.OffsetReason `json:"reason"`           // Reason says what the partition needs, as in the plan's `offsets`.
 	Rereads   int64             `json:"reread_records"`   // Rereads counts the records that a rewind makes the group read twice.
 	Status    execute.Status    `json:"status"`           // Status says what has become of the offset. An `unclear` write may still take effect.

@@ -3,6 +3,7 @@ package answers
 import (
 	"time"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/verdict"
@@ -26,7 +27,7 @@ type Recovery struct {
 	// Stale is true if the last poll has failed, or is too old.
 	Stale bool `json:"stale"`
 	// NeedsLogin is true if the exporter uses TLS or SASL, so that `recover --execute` needs a login too.
-	NeedsLogin wording.Login `json:"needs_login,omitempty"`
+	NeedsLogin shell.Login `json:"needs_login,omitempty"`
 
 	// Group is the group's ID.
 	Group string `json:"consumergroup"`
@@ -231,7 +232,7 @@ type RecoveryGap struct {
 func NewRecovery(p *verdict.GroupPlan, s *model.Snapshot, interval model.Millis, now model.Instant) Recovery {
 	return Recovery{
 		ClusterID: s.ClusterID, PollStarted: at(s.Started), Polled: at(p.At), Now: at(now),
-		PollInterval: interval.Duration().Seconds(), Stale: p.HasGap(plan.StalePoll), NeedsLogin: wording.Login(s.Secured),
+		PollInterval: interval.Duration().Seconds(), Stale: p.HasGap(plan.StalePoll), NeedsLogin: shell.Login(s.Secured),
 		Group: p.Group, Type: p.Kind.String(), HasMembers: p.HasMembers, NeverJoined: p.NeverJoined, SeemsAbandoned: p.SeemsAbandoned,
 		Raises: convert(p.Raises, newRecoveryRaise), LeftToProtect: p.LeftToProtect, UnderProtect: p.UnderProtect, NoRoom: p.NoRoom,
 		Offsets: convert(p.Offsets, newRecoveryOffset), ByHand: convert(p.ByHand, newRecoveryOffset), SaveOffsets: p.SaveOffsets,

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -104,7 +105,7 @@ func newRollbackChange(r raised.Restore) RollbackChange {
 	limit := func(l raised.Limit) RollbackLimit {
 		return RollbackLimit{l.Raised, l.Present.Value, l.Present.Inherited(), l.Old.Value, l.Old.Inherited()}
 	}
-	return RollbackChange{r.Topic, limit(r.Limits[0]), limit(r.Limits[1]), number(r.Freed), r.GivesUp, r.Notes, r.Command.ShellLine(), r.Command.StrimziLine()}
+	return RollbackChange{r.Topic, limit(r.Limits[0]), limit(r.Limits[1]), number(r.Freed), r.GivesUp, r.Notes, r.Command.ShellLine(shell.NoLogin), r.Command.StrimziLine()}
 }
 
 func newRollbackTopic(r raised.Restore) RollbackTopic {
@@ -136,7 +137,7 @@ func (t RollbackTopic) restore() raised.Restore {
 		Topic: t.Topic, TopicID: t.TopicID, Partitions: t.Partitions, Limits: [...]raised.Limit{t.Age.limit(), t.Size.limit()},
 		Freed:   model.MaybeOf(model.Bytes(t.Freed.Or(0)), t.Freed.IsKnown()),
 		Refusal: t.Refusal, NeedsTopic: t.NeedsTopic, Kept: t.Kept, Readers: convert(t.Groups, reader),
-		GivesUp: t.GivesUp, Notes: t.Notes, Command: topicconfig.Command{Shell: t.Command, Strimzi: t.Strimzi},
+		GivesUp: t.GivesUp, Notes: t.Notes, Command: topicconfig.Command{Shell: shell.Text(t.Command), Strimzi: t.Strimzi},
 	}
 }
 

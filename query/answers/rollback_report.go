@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/rollback"
@@ -209,9 +210,13 @@ func (r RollbackReport) commands() []string {
 	if !r.ShowsCommands || len(planned) == 0 {
 		return nil
 	}
+	intro := "Kafka's tool makes the same change, but checks nothing:"
+	if r.NeedsLogin {
+		intro = "Kafka's tool makes the same change with " + shell.LoginOption + ", but checks nothing:"
+	}
 	return slices.Concat(
-		[]string{"Kafka's tool makes the same change, but checks nothing:"},
-		convert(planned, func(t rollback.Outcome) string { return t.Command.ShellLine() }),
+		[]string{intro},
+		convert(planned, func(t rollback.Outcome) string { return t.Command.ShellLine(shell.NoLogin) }),
 		[]string{topicconfig.StrimziNote},
 		convert(planned, func(t rollback.Outcome) string { return t.Command.StrimziLine() }),
 	)

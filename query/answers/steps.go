@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -14,15 +15,23 @@ type Step struct {
 	Command string `json:"command"`
 	// Note says what to do before the command and, after each "Afterwards:", what to do next.
 	Note string `json:"note"`
+	// Before is the part of `note` before the first "Afterwards:". It is absent if that is empty, or is the whole note.
+	Before string `json:"note_before,omitempty"`
+	// Afterwards has the other parts of `note`, which are steps without a command.
+	Afterwards []string `json:"afterwards,omitempty"`
 	// Strimzi is `command` as a patch of the KafkaTopic, if it changes a topic config.
 	Strimzi string `json:"strimzi,omitempty"`
 }
 
 // listSteps converts the steps of a verdict. patch is the first step for Strimzi, or "".
-func listSteps(steps wording.Steps, patch string) []Step {
+func listSteps(steps wording.Steps, patch string, login shell.Login) []Step {
 	list := make([]Step, len(steps))
 	for i, step := range steps {
-		list[i] = Step{Command: step.Command, Note: step.WholeNote()}
+		list[i] = Step{Command: step.Command.For(login), Note: step.WholeNote()}
+		if len(step.Afterwards) > 0 {
+			list[i].Before = step.Before.Text
+			list[i].Afterwards = convert(step.Afterwards, func(next wording.Note) string { return next.Text })
+		}
 	}
 	if len(list) > 0 {
 		list[0].Strimzi = patch
@@ -40,11 +49,16 @@ func (e Explanation) stepsToPrint() []Step {
 
 // writeSteps writes each command below its note, and numbers them if there are several. Their forms for Strimzi follow.
 func writeSteps(p *printer, steps []Step) {
-	var all wording.Steps
+	var all []Step
 	for _, step := range steps {
-		all = append(all, wording.NewStep(step.Command, step.Note))
+		if len(step.Afterwards) > 0 {
+			step.Note = step.Before
+		}
+		all = append(all, step)
+		for _, next := range step.Afterwards {
+			all = append(all, Step{Note: next})
+		}
 	}
-	all = all.WithLogin(p.login).Listed()
 	for i, step := range all {
 		label := "  "
 		if len(all) > 1 {

@@ -11,7 +11,8 @@ import (
 func TestCheckNumbersStepsAndExplainsEachAboveItsCommand(t *testing.T) {
 	text := tableOf(t, `{"advice": "To read them: This raises. This previews. Afterwards: Start it.", "intro": "To read them:", "command": "raise && reset --dry-run",
 		"strimzi": "patch && reset --dry-run", "command_notes": "This raises. This previews. Afterwards: Start it.", "steps": [
-		{"command": "raise", "note": "This raises.", "strimzi": "patch"}, {"command": "reset --dry-run", "note": "This previews. Afterwards: Start it."}]}`)
+		{"command": "raise", "note": "This raises.", "strimzi": "patch"}, {"command": "reset --dry-run", "note": "This previews. Afterwards: Start it.",
+		"note_before": "This previews.", "afterwards": ["Start it."]}]}`)
 	const want = "  To read them:\n  1. This raises.\n     raise\n  2. This previews.\n     reset --dry-run\n  3. Start it.\n"
 	if !strings.Contains(text, want) || !strings.Contains(text, "\n    patch\n") || strings.Count(text, "--dry-run") != 1 {
 		t.Errorf("got:\n%s\nwant the patch alone, after:\n%s", text, want)

@@ -28,7 +28,6 @@ type printer struct {
 	out          *bufio.Writer // keeps the first error until Flush
 	started, gap bool
 	brief        bool            // it leaves out the Strimzi patches
-	login        wording.Login   // for the commands
 	patches      map[string]bool // the Strimzi patches written so far
 }
 

@@ -215,8 +215,8 @@ func TestCheckLogsInAsItsConnectionDid(t *testing.T) {
 		if err != nil || commands < 4 || secured && logins != commands || !secured && logins != 0 {
 			t.Errorf("secured %t: %v, %d commands, %d with a login:\n%s", secured, err, commands, logins, &out)
 		}
-		encoded, err := json.Marshal(c)
-		if err != nil || strings.Contains(string(encoded), "--command-config") {
+		encoded, err := json.Marshal(answers.NewCheckStream(&model.Snapshot{Reached: true, Secured: secured}, report, nil, 1, false).Collect())
+		if err != nil || !strings.Contains(string(encoded), ".sh ") || strings.Contains(string(encoded), "--command-config") {
 			t.Errorf("secured %t: %v: %s", secured, err, encoded)
 		}
 

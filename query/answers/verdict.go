@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
-	"strings"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
@@ -99,12 +99,12 @@ type Alert struct {
 }
 
 // NewVerdict converts a verdict. pair returns a forecast of its report without stale values, by index.
-func NewVerdict(v *verdict.Verdict, pair func(int) forecast.Pair, now model.Instant) Verdict {
+func NewVerdict(v *verdict.Verdict, pair func(int) forecast.Pair, now model.Instant, login shell.Login) Verdict {
 	out := Verdict{
 		Group: v.Group, Topic: v.Topic, Owner: v.Owner, RequiredBy: v.Requirement.Source(),
 		Severity: cmp.Or(string(v.Severity), none), Risk: cmp.Or(string(v.Risk), none), Cause: cmp.Or(string(v.Cause), none),
 		Deadline: When{v.Deadline}, AtMost: v.AtMost, TimeLeft: secondsUntil(v.Deadline, now), Expiry: When{v.Expiry},
-		Partitions: v.To - v.From, Explanation: explanationOf(v.Decision), Alerts: []Alert{},
+		Partitions: v.To - v.From, Explanation: explanationOf(v.Decision, login), Alerts: []Alert{},
 		RecordsLost: string(verdict.LossOf(v, pair)), SkippedDeadline: When{v.SkippedDeadline},
 	}
 	if v.Risk != verdict.NoRisk && out.Partitions > 0 {
@@ -121,25 +121,25 @@ func NewVerdict(v *verdict.Verdict, pair func(int) forecast.Pair, now model.Inst
 	}
 	out.Required = v.Requirement.MustRead(anyExpected)
 	for _, a := range v.Alerts {
-		out.Alerts = append(out.Alerts, Alert{string(a.Name), string(a.Severity), a.Status, a.Reason, When{a.Deadline}, explanationOf(a.Decision)})
+		out.Alerts = append(out.Alerts, Alert{string(a.Name), string(a.Severity), a.Status, a.Reason, When{a.Deadline}, explanationOf(a.Decision, login)})
 	}
 	return out
 }
 
 // explanationOf words a decision.
-func explanationOf(d *verdict.Decision) Explanation {
+func explanationOf(d *verdict.Decision, login shell.Login) Explanation {
 	t := wording.Of(d)
-	steps := t.Steps()
-	e := Explanation{Why: t.Why, What: t.What, Advice: t.Advice, Command: steps.OneLine()}
+	steps := t.Steps
+	e := Explanation{Why: t.Why, What: t.What, Advice: t.Advice, Command: steps.Commands(" && ").For(login)}
 	if t.Notes != "" {
-		e.Notes = strings.ReplaceAll(t.Notes, "\n", " ")
+		e.Notes = steps.Notes(" ")
 		e.Intro = cmp.Or(t.Advice, "Do this:")
 		e.Advice = e.Intro + " " + e.Notes
-		e.Steps = listSteps(steps, t.Strimzi)
+		e.Steps = listSteps(steps, t.Strimzi, login)
 	}
 	if t.Strimzi != "" {
-		steps[0].Command = t.Strimzi
-		e.Strimzi = steps.OneLine()
+		steps[0].Command = shell.Text(t.Strimzi)
+		e.Strimzi = steps.Commands(" && ").For(login)
 	}
 	return e
 }

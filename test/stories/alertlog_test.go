@@ -11,11 +11,11 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter/alertlog"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
-	"kafka-retention-exporter/verdict/wording"
 )
 
 // logCheck compares the log of alerts with a model of the rules, which sees only the series of each poll.
@@ -41,7 +41,7 @@ func (s *story) checkAlertLog() {
 		if r.Polls == 1 {
 			c.log = alertlog.New(slog.New(slog.NewJSONHandler(&c.lines, nil)), "")
 		}
-		c.log.Update(r, wording.NoLogin)
+		c.log.Update(r, shell.NoLogin)
 		firing, unlogged := c.evaluateRules(r.Verdicts, s.Now)
 		for text := range bytes.Lines(c.lines.Next(c.lines.Len())) {
 			var line struct{ Group, Owner, Severity, Event string }

@@ -20,7 +20,7 @@ func TestATimeLeftThatIgnoresRetentionBytesSaysAtMost(t *testing.T) {
 	s := played(t, "topic orders retention.ms=1d retention.bytes=1GiB segment.ms=1h\ngroup billing orders\npoll 5m\nunreadable sizes\n1h stop billing\n15h end\n")
 	result := s.exporter.engine.Last()
 	var check strings.Builder
-	if err := query.Check(result, s.Now, query.NoHorizon, query.Filter{}).Collect().Summary(&check, s.Now); err != nil {
+	if err := query.Check(result, s.Now, query.NoHorizon, query.Filter{}, true).Collect().Summary(&check, s.Now); err != nil {
 		t.Fatal(err)
 	}
 	current := new(view.Cache).At(view.NewState(0).With(result), view.Freshness{Now: s.Now, MaxAge: engine.MaxAge(s.Poll)})

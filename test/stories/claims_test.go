@@ -13,7 +13,7 @@ import (
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/sim"
-	"kafka-retention-exporter/verdict/wording"
+	"kafka-retention-exporter/verdict"
 )
 
 // A message keeps a rate until the measured one differs by a fifth, and shows two digits of it. rateSlack is the factor
@@ -28,7 +28,7 @@ type claim struct {
 	*facts
 	cluster *sim.Cluster
 	*watch
-	text wording.Text
+	text verdict.Text
 	// values are the parts of the phrase that its pattern captures.
 	values []string
 	check  func(*claim) error
@@ -66,7 +66,7 @@ var claimKinds = []struct {
 }
 
 // claimsIn returns the phrases of a message that state a figure.
-func claimsIn(text wording.Text) (claims []claim) {
+func claimsIn(text verdict.Text) (claims []claim) {
 	message := strings.Join([]string{text.Why, text.What, text.Advice, text.Notes, text.Command}, " ")
 	for _, kind := range claimKinds {
 		if match := kind.pattern.FindStringSubmatch(message); match != nil {
@@ -185,7 +185,8 @@ func (c *claim) inSomePeriod(test func(trueRates) bool) bool {
 func (c *claim) checkRates() error {
 	read, written := number(c.values[0]), number(c.values[1])
 	agree := func(r trueRates) bool {
-		return withinFactor(rateSlack, r.read, read) && withinFactor(rateSlack, r.written, written)
+		readsAlmostNothing := max(r.read, read) < written/50 // A mean across a downtime of the exporter can be that low.
+		return (withinFactor(rateSlack, r.read, read) || readsAlmostNothing) && withinFactor(rateSlack, r.written, written)
 	}
 	if !c.inSomePeriod(agree) {
 		return errors.New("no period had both rates")
@@ -328,10 +329,29 @@ func (c *claim) checkDeleted() error {
 		return nil
 	}
 	// A skip that no commit follows looks like a hung member, so its records count as missed once they are deleted.
-	if c.hasSkipWithoutCommit() && c.checkCount(recordsGone(c.consumer)) == nil {
+	// So do those of a skip while no exporter ran.
+	if (c.hasSkipWithoutCommit() || len(c.firstPolls) > 1) && c.checkCount(recordsGone(c.consumer)) == nil {
+		return nil
+	}
+	if stated := model.Offset(number(c.values[1])); total-c.deletedInDoubt() <= stated && stated <= total {
 		return nil
 	}
 	return c.checkCount(total)
+}
+
+// deletedInDoubt counts the deleted offsets that are only listed as perhaps missed: those of a partition on which the group has
+// never committed, and a few on a quiet one, which may be transaction markers.
+func (c *claim) deletedInDoubt() (offsets model.Offset) {
+	for i, p := range c.consumer.Topic.Partitions {
+		lacksCommit := !c.consumer.HasOffset(i) && !c.consumer.HasExpired(i)
+		switch {
+		case lacksCommit:
+			offsets += p.Log.Start()
+		case p.Quiet:
+			offsets += fewOffsets
+		}
+	}
+	return offsets
 }
 
 func (c *claim) hasSkipWithoutCommit() bool {
@@ -344,12 +364,18 @@ func (c *claim) hasSkipWithoutCommit() bool {
 }
 
 // skipped counts the records of the consumer's last skips that a commit shows, and those that it has passed up to that commit.
+// Both are 0 if Kafka has deleted all those records, because a message is then about a later jump.
 func (c *claim) skipped() (skipped, passed model.Offset) {
+	isAnyLeft := false
 	for partition, skip := range c.consumer.Skipped {
+		isAnyLeft = isAnyLeft || skip.To > c.consumer.Topic.Partitions[partition].Log.Start()
 		if skip.FirstCommit != 0 || c.consumer.HasOffset(partition) && c.consumer.CommittedOffset(partition) >= skip.To {
 			skipped += skip.To - skip.Jumped
 			passed += max(skip.To, skip.FirstCommit) - skip.Jumped
 		}
+	}
+	if !isAnyLeft {
+		return 0, 0
 	}
 	return skipped, passed
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/test/helpers/sim"
@@ -172,7 +173,7 @@ func (r *companyRun) judgePoll(result *engine.Result) {
 			r.hasWarned = true
 			if r.answersWarnings && r.isWorkingTime(now) {
 				g.answered = true
-				r.answer(g, wording.Message(v.Alerts[0].Decision, wording.NeedsLogin))
+				r.answer(g, wording.Message(v.Alerts[0].Decision, shell.NeedsLogin))
 			}
 		}
 	}

@@ -27,6 +27,8 @@ type countdown struct {
 	partitions         []deadlineFacts
 	// hasLaterFloor is set if a lookup has just moved a floor. The lookup of the next poll then dates the records that follow.
 	hasLaterFloor bool
+	// isOfSkip is set if the deadline is that of skipped records. Their warning ends after a day.
+	isOfSkip bool
 }
 
 // deadlineFacts are those of one partition.
@@ -54,7 +56,7 @@ func (t *truthCheck) checkCountdowns(r *engine.Result) {
 		if c == nil || t.isSettling(c) || !hasDeadlineForDeletion(v) || !t.hasSteadyTrafficUnderTimeLimit(c.Topic) {
 			continue
 		}
-		next := countdown{polledAt: t.cluster.Now, deadline: v.Deadline.Or(0)}
+		next := countdown{polledAt: t.cluster.Now, deadline: v.Deadline.Or(0), isOfSkip: v.Risk == verdict.Skipped}
 		for j := v.From; j < v.To; j++ {
 			next.partitions = append(next.partitions, t.deadlineFactsOf(r.Report.Pair(j), c.Topic))
 		}
@@ -99,7 +101,7 @@ func (t *truthCheck) deadlineFactsOf(f forecast.Pair, topic *sim.Topic) deadline
 
 // jumpsTo reports whether the deadline has moved too far by the next poll, and no new fact explains that.
 func (c countdown) jumpsTo(next countdown, poll model.Millis) bool {
-	isComparable := next.polledAt.Sub(c.polledAt) == poll && len(c.partitions) == len(next.partitions)
+	isComparable := next.polledAt.Sub(c.polledAt) == poll && len(c.partitions) == len(next.partitions) && (next.isOfSkip || !c.isOfSkip)
 	if !isComparable || c.hasLaterFloor || c.deadline <= next.polledAt {
 		return false
 	}

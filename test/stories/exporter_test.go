@@ -200,7 +200,7 @@ func (e *exporter) check(args []string) (err error) {
 		return new(verdict.Judged(*f, result.Protection.Extensions()))
 	})
 	result.Findings = nil
-	check := query.Check(&result, e.now(), within, query.Filter{}).Collect()
+	check := query.Check(&result, e.now(), within, query.Filter{}, true).Collect()
 	var text strings.Builder
 	err = check.Summary(&text, e.now())
 	lines := strings.Split(strings.TrimSpace(text.String()), "\n")

@@ -14,6 +14,8 @@ type facts struct {
 	// departures are the times at which it was found to have left its group.
 	departures []model.Instant
 	wasRunning bool
+	// hasHung is set if it has run without reading since an offset last moved.
+	hasHung bool
 	// deleted has each value that the count of records that Kafka deleted unread has had.
 	deleted []model.Offset
 }
@@ -72,6 +74,9 @@ func (f *facts) note(now model.Instant) {
 		}
 		if c.HasOffset(i) && offset != p.offset {
 			p.offset, p.movedAt, p.waitingSince = offset, now, now
+			f.hasHung = false
+		} else if c.Running && end > offset {
+			f.hasHung = true
 		}
 		if c.HasOffset(i) && !p.hadOffset {
 			p.waitingSince = now
@@ -110,17 +115,22 @@ type trueRates struct{ read, written float64 }
 func (f *facts) anyPeriod(partitions []int, poll, longest model.Millis, test func(trueRates) bool) bool {
 	last := len(f.partitions[0].totals) - 1
 	for polls := 1; polls <= min(last, int(longest/poll)); polls += 1 + polls/30 {
-		var sum trueRates
-		for _, i := range partitions {
-			from, to := f.partitions[i].totals[last-polls], f.partitions[i].totals[last]
-			sum.read += float64(to.read-from.read) / (float64(polls) * seconds(poll))
-			sum.written += float64(to.written-from.written) / (float64(polls) * seconds(poll))
-		}
-		if test(sum) {
+		if test(f.ratesOfLast(partitions, polls, poll)) {
 			return true
 		}
 	}
 	return false
+}
+
+// ratesOfLast returns the rates on some partitions during a number of poll intervals that end now.
+func (f *facts) ratesOfLast(partitions []int, polls int, poll model.Millis) (sum trueRates) {
+	last := len(f.partitions[0].totals) - 1
+	for _, i := range partitions {
+		from, to := f.partitions[i].totals[max(0, last-polls)], f.partitions[i].totals[last]
+		sum.read += float64(to.read-from.read) / (float64(polls) * seconds(poll))
+		sum.written += float64(to.written-from.written) / (float64(polls) * seconds(poll))
+	}
+	return sum
 }
 
 // backlog returns the unread records that are still in the logs of some partitions.

@@ -13,11 +13,11 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/exporter/alertlog"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/historytext"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/test/helpers/tier"
-	"kafka-retention-exporter/verdict/wording"
 )
 
 func (s *story) historyOf(group string) historytext.Report {
@@ -97,7 +97,7 @@ func TestTheLogHasOneIncidentForAGroupOnManyTopics(t *testing.T) {
 	s.out.omitsMessages = true
 	var text strings.Builder
 	log := alertlog.New(slog.New(slog.NewTextHandler(&text, nil)), "")
-	s.exporter.polled = append(s.exporter.polled, func(r *engine.Result) { log.Update(r, wording.NoLogin) })
+	s.exporter.polled = append(s.exporter.polled, func(r *engine.Result) { log.Update(r, shell.NoLogin) })
 	if _, err := s.play(wholeIncident(14)); err != nil {
 		t.Fatal(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -15,13 +16,13 @@ const longName = 40
 // group, topic and exporter have long names.
 func checkFitsWithLongNames(a *verdict.Alert) error {
 	d := withLongNames(*a.Decision)
-	message, whole := wording.Message(d, wording.NeedsLogin), wording.Of(d)
+	message, whole := wording.Message(d, shell.NeedsLogin), wording.Of(d)
 	wanted := strings.Split(whole.Advice, ". ") // "Do not start" may stand apart, after the headline.
-	for _, step := range whole.Steps().WithLogin(wording.NeedsLogin).Listed() {
-		if isRaise := strings.Contains(step.Command, "--add-config"); !isRaise { // A raise has a shorter note too.
-			wanted = append(wanted, step.Note)
+	for _, step := range whole.Steps.Listed() {
+		if isRaise := strings.Contains(step.Command.For(shell.NeedsLogin), "--add-config"); !isRaise { // A raise has a shorter note too.
+			wanted = append(wanted, step.Before.Text)
 		}
-		wanted = append(wanted, step.Command)
+		wanted = append(wanted, step.Command.For(shell.NeedsLogin))
 	}
 	for _, part := range wanted {
 		if !strings.Contains(message, part) {

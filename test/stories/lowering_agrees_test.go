@@ -80,5 +80,5 @@ func (s *story) compareNotice(raise raised.Raise) error {
 // hasLoweringCommand reports whether a notice has Kafka's command, a patch for Strimzi, or a rollback that is no dry run.
 func hasLoweringCommand(raise raised.Raise) bool {
 	text := raise.Notice("")
-	return raise.Command != "" || raise.Strimzi != "" || strings.Contains(text, "kafka-configs") || strings.Contains(text, "--execute")
+	return !raise.Command.IsEmpty() || raise.Strimzi != "" || strings.Contains(text, "kafka-configs") || strings.Contains(text, "--execute")
 }

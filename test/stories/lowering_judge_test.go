@@ -84,7 +84,7 @@ func (j *loweringJudge) noteAllClear() {
 	}
 }
 
-// looksLikeMarkers reports whether nothing in Kafka tells the backlog of a partition from transaction markers. A consumer
+// looksLikeMarkers reports whether nothing in Kafka distinguishes the backlog of a partition from transaction markers. A consumer
 // that never joins must also have stayed at such offsets before, which only a lazy one does, and only behind markers.
 func (j *loweringJudge) looksLikeMarkers(c *sim.Consumer, partition int) bool {
 	p, next := c.Topic.Partitions[partition], c.CommittedOffset(partition)

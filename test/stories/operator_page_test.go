@@ -75,7 +75,7 @@ func (v *pageVisit) takeSteps() (reloads bool) {
 	loaded := v.story.Now
 	for _, step := range v.steps {
 		switch {
-		case step.Commands != "":
+		case step.Commands.String() != "":
 			refusal := v.runStep(step)
 			if strings.Contains(step.Note, "until it no longer offers the rewind") && (v.hasRewoundFully || refusal != nil) {
 				return true
@@ -126,15 +126,15 @@ func (v *pageVisit) runStep(step wording.PlanStep) (refusal error) {
 	v.wait(v.stepTime())
 	switch {
 	case strings.Contains(note, "If it is still stuck") && !v.isStuck(),
-		ifNotRead.MatchString(note) && v.hasReadAnyOf(step.Commands):
+		ifNotRead.MatchString(note) && v.hasReadAnyOf(step.Commands.String()):
 		return nil
 	case asksToStop.MatchString(note):
 		v.stop()
 	}
 	v.onPlan()
 	committed := v.story.commitsOf("billing")
-	refusal = v.run(note, step.Commands)
-	if refusal != nil || !strings.Contains(step.Commands, "--reset-offsets") {
+	refusal = v.run(note, step.Commands.String())
+	if refusal != nil || !strings.Contains(step.Commands.String(), "--reset-offsets") {
 		return refusal
 	}
 	isRewind := strings.Contains(note, "rewound")

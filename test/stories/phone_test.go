@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/test/helpers/sim"
@@ -63,7 +64,7 @@ func (p *phone) watch(s *story, result *engine.Result) {
 	isPage := first.Severity == alertconfig.Critical
 	p.hasPaged = p.hasPaged || isPage
 	if hasNewAlert || isPage && s.Elapsed()-p.last().at >= sim.Hour {
-		text := wording.Message(first.Decision, wording.NoLogin)
+		text := wording.Message(first.Decision, shell.NoLogin)
 		p.notifications = append(p.notifications, &notification{s.Elapsed(), first.topic, text, first.Deadline.Or(model.Forever)})
 		s.out.addf("the phone rings: %s %s on %s", first.Name, first.Reason, first.topic)
 	}

@@ -44,8 +44,8 @@ func (s *story) printSteps(args []string) error {
 	}
 	for i, step := range wording.PlanSteps(plan) {
 		text := step.Note
-		if step.Commands != "" {
-			text += "\n" + step.Commands
+		if step.Commands.String() != "" {
+			text += "\n" + step.Commands.String()
 		}
 		s.out.addf("step %d: %s", i+1, shorten.Replace(text))
 	}

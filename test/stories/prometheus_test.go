@@ -19,6 +19,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/ruletest"
 	"kafka-retention-exporter/test/helpers/sim"
@@ -51,7 +52,7 @@ func (s scrapes) add(c *sim.Cluster, job, instance string, alerts []servedAlert)
 		if a.Name != verdict.RecordsLost && a.Name != verdict.LossPredicted {
 			continue
 		}
-		message := crc32.ChecksumIEEE([]byte(wording.Message(a.Decision, wording.NoLogin)))
+		message := crc32.ChecksumIEEE([]byte(wording.Message(a.Decision, shell.NoLogin)))
 		deadline := view.UnixSeconds(a.Deadline.Or(model.Forever)) - view.UnixSeconds(c.Now.Add(-c.Elapsed()))
 		for _, reason := range a.Reasons() {
 			labels := fmt.Sprintf(`%s,alert=%q,consumergroup=%q,topic=%q,severity=%q,owner=%q,reason=%q,message="%x"`,

@@ -132,7 +132,7 @@ func (s *story) contradictsRollback(topic string) string {
 		if raise.Topic != topic || !raise.Safe {
 			continue
 		}
-		limits := regexp.MustCompile(`retention\.\w+=-?\d+`).FindAllString(raise.Command, -1)
+		limits := regexp.MustCompile(`retention\.\w+=-?\d+`).FindAllString(raise.Command.String(), -1)
 		if len(limits) == 0 {
 			limits = []string{fmt.Sprint("retention.ms=", int64(defaults.Retention))}
 		}

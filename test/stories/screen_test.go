@@ -28,7 +28,7 @@ func TestAGroupOnManyTopicsFitsOnAScreen(t *testing.T) {
 	report := answers.RecoverReport{Result: recovery.Preview(t.Context(), served, recovery.Options{Group: "billing"}), Group: "billing", LastPlan: served.Recovery}
 	var check, dryRun, outage strings.Builder
 	err = errors.Join(
-		query.Check(result, s.Now, query.NoHorizon, query.Filter{}).Collect().Summary(&check, s.Now),
+		query.Check(result, s.Now, query.NoHorizon, query.Filter{}, true).Collect().Summary(&check, s.Now),
 		report.Print(&dryRun, func() {}), s.planOutage(longWeekend).Summary(&outage, s.Now),
 	)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -55,7 +56,7 @@ func (t *transcript) checkGroupAlerts(r *engine.Result) {
 			t.fail(fmt.Errorf("%s has alerts about several topics, and has alerted on only one", in.Group))
 		}
 		for i := range in.Alerts {
-			if message := wording.Message(in.Alerts[i].Decision, wording.NoLogin); !t.checked[message] {
+			if message := wording.Message(in.Alerts[i].Decision, shell.NoLogin); !t.checked[message] {
 				t.checked[message] = true
 				t.fail(checkGroupMessage(&in.Alerts[i], message))
 			}

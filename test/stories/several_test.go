@@ -10,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/test/helpers/sim"
@@ -138,7 +139,7 @@ func playManyTopics(t *testing.T, longer func(topic int) model.Millis) {
 		scraped.add(s.Cluster, jobByGroup, "0", served)
 		for _, a := range served {
 			if a.Name == verdict.RecordsLost {
-				lastLoss = wording.Message(a.Decision, wording.NoLogin)
+				lastLoss = wording.Message(a.Decision, shell.NoLogin)
 			}
 		}
 	})

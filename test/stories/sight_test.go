@@ -111,11 +111,22 @@ func (t *truthCheck) pairOf(c *sim.Consumer, partition int) *watchedPair {
 			cluster: t.cluster, consumer: c, number: partition, partition: p, firstStart: p.Log.Start(),
 			before: map[model.Instant]sight{}, shownAt: map[model.Instant]model.Instant{}, counted: map[excusedGap]bool{},
 		}
-		if first := t.pairs[pairID{c, id.topic, 0}]; partition > 0 && first.wasWatched {
+		if first := t.pairs[pairID{c, id.topic, 0}]; partition > 0 && first.wasWatched && !mayReadOnlySome(c, partition) {
 			t.pairs[id].beside, t.pairs[id].hasAppeared, t.pairs[id].sight.hasSeenTopic = first, true, true
 		}
 	}
 	return t.pairs[id]
+}
+
+// mayReadOnlySome reports whether a consumer with assign() lacks an offset on a partition before some number. Nothing then shows
+// that it reads the whole topic, as the manual says.
+func mayReadOnlySome(c *sim.Consumer, before int) bool {
+	for i := range before {
+		if c.Assigns && !c.HasOffset(i) && !c.HasExpired(i) {
+			return true
+		}
+	}
+	return false
 }
 
 // noteSight takes in a poll.

@@ -22,11 +22,12 @@ import (
 //     and no offset expires.
 //   - After "wait", some offset must move, or the operator has asked for a rewind to records that the group has skipped.
 //   - "unknown" needs a failed request or unreadable input. Only a group that has run briefly may be forgotten, after a week.
+//   - Each figure in a message is true.
 //   - The last run says "start", unless a request or a reading still fails.
 func TestRandomStarts(t *testing.T) {
 	var mu sync.Mutex
 	runs, stories, starts := map[string]int{}, 0, 0
-	judgeSeeds(t, quarterOf(300, 6, 29, 53, 20242, 30074, 30238, 41091, 50166), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 6, 29, 53, 20242, 30074, 30238, 41091, 50166, 700049), func(seed uint64) judgement {
 		trial := &startTrial{script: newStartScript(seed), story: newStory()}
 		err := errors.Join(trial.play(), trial.story.out.err)
 		mu.Lock()
@@ -69,7 +70,7 @@ type startTrial struct {
 
 func (t *startTrial) play() error {
 	s := t.story
-	s.exporter.alertsUnchecked, s.out.omitsMessages = true, true
+	s.out.omitsMessages = true
 	if _, err := s.play(t.script.text()); err != nil {
 		return err
 	}

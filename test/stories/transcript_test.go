@@ -9,6 +9,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/verdict"
@@ -71,7 +72,7 @@ func (t *transcript) addf(format string, args ...any) {
 }
 
 // shorten drops from a message the parts of its commands that never change, and indents its numbered steps.
-var shorten = strings.NewReplacer(topicconfig.AlterTopic, "kafka-configs.sh ... ", `--bootstrap-server "$BOOTSTRAP"`, "...",
+var shorten = strings.NewReplacer(topicconfig.AlterTopic.String(), "kafka-configs.sh ... ", `--bootstrap-server "$BOOTSTRAP"`, "...",
 	`--kafka.brokers="$BOOTSTRAP"`, "...", "\n", nextLine)
 
 // nextLine continues a message in a story file.
@@ -103,7 +104,7 @@ func (t *transcript) addResult(r *engine.Result) {
 	}
 	for _, a := range servedAlerts(r.Verdicts, incidents) {
 		subject := strings.Join(strings.Fields(fmt.Sprint(a.group, " on ", a.topic, ", ", a.Name, " ", a.Status, " ", a.Reason)), " ")
-		s := statement{string(a.Severity), wording.Message(a.Decision, wording.NoLogin)}
+		s := statement{string(a.Severity), wording.Message(a.Decision, shell.NoLogin)}
 		if s != t.said[subject] {
 			t.fail(checkFitsWithLongNames(a.Alert))
 			t.fail(checkReadsInOrder(s.message))
@@ -111,7 +112,7 @@ func (t *transcript) addResult(r *engine.Result) {
 		say(subject, s, func() string { return timeLeft(*a.Alert, t.cluster.Now) })
 	}
 	for _, raise := range r.Raises {
-		say(raise.Topic+", Raised", statement{"info", strings.TrimSpace(raise.Message + " " + raise.Command)}, untimed)
+		say(raise.Topic+", Raised", statement{"info", strings.TrimSpace(raise.Message + " " + raise.Command.String())}, untimed)
 	}
 	if r.Protection != nil {
 		for _, p := range r.Protection.Problems {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/query"
@@ -39,7 +40,7 @@ func TestRandomUnreadRecords(t *testing.T) {
 // trustCheck waits for as long as check has looked ahead.
 func trustCheck(r *loweringRun) (promise string, _ error) {
 	horizon := r.moment(5*sim.Minute, r.kept/2)
-	check := query.Check(r.story.exporter.engine.Last(), r.story.Now, horizon.Duration(), query.Filter{}).Collect()
+	check := query.Check(r.story.exporter.engine.Last(), r.story.Now, horizon.Duration(), query.Filter{}, true).Collect()
 	r.run("check " + clock(horizon))
 	c := r.story.Consumer(r.suspect, "orders")
 	switch {
@@ -98,7 +99,7 @@ func trustMessage(r *loweringRun) (promise string, _ error) {
 		if urgent == nil || urgent.Deadline.Or(model.Forever) <= r.story.Now.Add(sim.Minute) {
 			continue
 		}
-		if message := wording.Message(urgent.Decision, wording.NoLogin); saysToStart.MatchString(message) {
+		if message := wording.Message(urgent.Decision, shell.NoLogin); saysToStart.MatchString(message) {
 			return "a message says to start", r.startAndCountSkips(message)
 		}
 	}

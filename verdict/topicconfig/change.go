@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 )
 
@@ -60,7 +61,7 @@ func LocalRetentionBlocksChange(t model.Topic) bool {
 
 // Command is a shell command for an operator. The zero value means that there is no command.
 type Command struct {
-	Shell string
+	Shell shell.Line
 	// Strimzi is a kubectl command that makes the same change as Shell through the topic's KafkaTopic resource. It is
 	// empty unless the command changes a topic config.
 	Strimzi string
@@ -73,6 +74,12 @@ type Command struct {
 // StrimziNote introduces the Strimzi form of a command.
 const StrimziNote = "Strimzi and Terraform undo a direct change, so make it where the topic is defined, which is in Git under Argo CD or Flux. With Strimzi:"
 
+// Remark returns a fix that is only advice, as a comment for the shell.
+func Remark(text string) Command { return Command{Shell: shell.Text("# " + text)} }
+
+// Flag returns a fix that is a flag of the exporter.
+func Flag(flag, comment string) Command { return Command{Shell: shell.Text(flag), Comment: comment} }
+
 // Commented returns the command with a comment.
 func (c Command) Commented(comment string) Command {
 	c.Comment = comment
@@ -80,7 +87,9 @@ func (c Command) Commented(comment string) Command {
 }
 
 // ShellLine returns Shell for a person to read, with Comment as a shell comment after it.
-func (c Command) ShellLine() string { return withComment(c.Shell, c.Comment) }
+func (c Command) ShellLine(login shell.Login) string {
+	return withComment(c.Shell.For(login), c.Comment)
+}
 
 // StrimziLine returns Strimzi in the form of ShellLine, or "" if there is none.
 func (c Command) StrimziLine() string { return withComment(c.Strimzi, c.Comment) }
@@ -93,7 +102,7 @@ func withComment(command, comment string) string {
 }
 
 // AlterTopic is the start of every kafka-configs.sh command that changes a topic. The topic's name comes next.
-const AlterTopic = `kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name `
+var AlterTopic = shell.Tool("kafka-configs.sh").Add(" --alter --entity-type topics --entity-name ")
 
 // Command returns the change as a kafka-configs.sh command and as a kubectl command for Strimzi.
 func (c Change) Command() Command {
@@ -114,8 +123,8 @@ func (c Change) entries() []Entry {
 }
 
 // Shell returns the kafka-configs.sh command for the change.
-func (c Change) Shell() string {
-	command := AlterTopic + human.ShellWord(c.Topic)
+func (c Change) Shell() shell.Line {
+	command := human.ShellWord(c.Topic)
 	if entries := c.entries(); len(entries) > 0 {
 		settings := make([]string, len(entries))
 		for i, e := range entries {
@@ -129,7 +138,7 @@ func (c Change) Shell() string {
 	if len(c.Delete) > 0 {
 		command += " --delete-config " + strings.Join(c.Delete, ",")
 	}
-	return command
+	return AlterTopic.Add(command)
 }
 
 // topicCharacters are those that Kafka allows in the name of a topic.

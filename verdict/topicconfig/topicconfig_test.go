@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -28,7 +29,7 @@ func TestCommandHasBothForms(t *testing.T) {
 			`{"local.retention.bytes":"-2","local.retention.ms":"-2","retention.bytes":null}}}'`, true,
 		},
 	} {
-		if got := c.command; got.ShellLine() != topicconfig.AlterTopic+"orders "+c.shell || !strings.HasSuffix(got.StrimziLine(), c.patch) || got.ChangesLimit != c.changesLimit {
+		if got := c.command; got.ShellLine(shell.NoLogin) != topicconfig.AlterTopic.String()+"orders "+c.shell || !strings.HasSuffix(got.StrimziLine(), c.patch) || got.ChangesLimit != c.changesLimit {
 			t.Errorf("got %+v, want %s and %s", got, c.shell, c.patch)
 		}
 	}

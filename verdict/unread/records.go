@@ -18,7 +18,7 @@ const (
 // Reason is why a group must, may or need not read the rest of a partition.
 type Reason uint8
 
-// These are the values of a Reason. The list of those that need not read is closed, and docs/design/decisions.md has it. A
+// These are the values of a Reason. The list of those that need not read is closed, and docs/design/lowering.md has it. A
 // group whose offsets were deleted, or are no longer remembered, has no forecast and so no reason.
 const (
 	InUse Reason = iota // The group is required, or is not known to be out of use.

@@ -35,9 +35,9 @@ func (m *draft) advise(d *verdict.Decision) {
 		m.commands = append(m.commands, m.recoverStep(d))
 	}
 	if hasDeletedRecords(d) {
-		m.afterwards = append(m.afterwards, m.refer.backfill)
+		m.afterwards = append(m.afterwards, Note{m.refer.backfill, ToLosses})
 	}
-	m.afterwards = slices.DeleteFunc(m.afterwards, func(step string) bool { return step == "" })
+	m.afterwards = slices.DeleteFunc(m.afterwards, func(step Note) bool { return step.Text == "" })
 
 	raise, hasCommands := messageRaise(plan), len(m.commands) > 0
 	switch isOnlyStep := !hasCommands && len(m.afterwards) == 0 && m.instead.text == ""; {
@@ -45,9 +45,12 @@ func (m *draft) advise(d *verdict.Decision) {
 		m.advice = append(m.advice, sentence{essential, raiseNote(d) + ":"})
 		m.raise = Step{Command: raise.Change.Shell()}
 	case raise != nil:
-		m.raise = Step{Command: raise.Change.Shell(), Note: raiseNote(d) + "."}
+		m.raise = Step{Command: raise.Change.Shell(), Before: Note{Text: raiseNote(d) + "."}}
 	case !hasCommands:
-		m.advice = append(m.advice, sentence{essential, sentences(m.afterwards...)}, m.instead)
+		for _, step := range m.afterwards {
+			m.addAdvice(essential, step)
+		}
+		m.advice = append(m.advice, m.instead)
 	}
 }
 
@@ -72,26 +75,27 @@ func (m *draft) adviseOnGroup(d *verdict.Decision) {
 	plan := &d.Plan
 	switch {
 	case d.Risk == verdict.Unknown:
-		m.afterwards = []string{"The runbook of KafkaRetentionForecastMissing has the fix for each reason."}
+		m.afterwards = []Note{{"The runbook of KafkaRetentionForecastMissing has the fix for each reason.", ToForecastRunbook}}
 	case d.Risk == verdict.Failover:
-		m.afterwards, m.instead = []string{"Do not move leaders or restart the leader until it has read past them."}, sentence{}
+		m.afterwards, m.instead = []Note{{Text: "Do not move leaders or restart the leader until it has read past them."}}, sentence{}
 	case plan.Offsets == verdict.DeleteOffsets:
 		// The command that deletes them is left out, because Kafka has no dry run for it.
 		note := NoteOn(*plan.Standing)
-		m.commands = Steps{{Command: note.Preview, Note: note.Condition + ", list its offsets.", Next: m.refer.deleteOffsets}}
+		m.commands = Steps{{note.Preview, Note{Text: note.Condition + ", list its offsets."}, []Note{{m.refer.deleteOffsets, ToUnusedOffsets}}}}
 		m.instead = sentence{}
 	case d.Risk == verdict.Skipped:
-		m.advice = append(m.advice, sentence{caution, checkpointAdvice(d)}, sentence{essential, m.rewindAdvice(d)})
+		m.addAdvice(caution, checkpointAdvice(d))
+		m.addAdvice(essential, m.rewindAdvice(d))
 	case plan.ForVisitor && d.Alert != verdict.NotConsumed:
 		m.advice, m.instead = append(m.advice, sentence{essential, visitorAdvice(plan.Retirement)}), sentence{}
 		m.addCure(d, startConsumers, "")
 	case plan.Offsets == verdict.RestoreOffsets:
-		m.afterwards = []string{"Restore its offsets before it starts."}
+		m.afterwards = []Note{{Text: "Restore its offsets before it starts."}}
 	default:
-		m.advice = append(m.advice, sentence{caution, checkpointAdvice(d)})
+		m.addAdvice(caution, checkpointAdvice(d))
 		m.addCure(d, cureOf(d), surgeRemedy(d.Evidence.Surge))
 		if plan.Offsets == verdict.SaveOffsets {
-			m.afterwards = append(m.afterwards, "If it cannot run in time, save its offsets with the command on "+m.refer.page+".")
+			m.afterwards = append(m.afterwards, Note{"If it cannot run in time, save its offsets with the command on " + m.refer.page + ".", ToGroupPage})
 		}
 	}
 }
@@ -111,12 +115,12 @@ func visitorAdvice(r verdict.Retirement) string {
 }
 
 // checkpointAdvice goes with a reset that the consumer may ignore, from the advice to run it until the group's next commit.
-func checkpointAdvice(d *verdict.Decision) string {
+func checkpointAdvice(d *verdict.Decision) Note {
 	movesOffsets := d.Plan.InGroup.Waits || advisesRewind(d)
 	if d.Evidence.ResetUnproven || d.Evidence.NeverJoined && movesOffsets {
-		return CheckpointNote
+		return Note{CheckpointNote, ToLossRunbook}
 	}
-	return ""
+	return Note{}
 }
 
 // raiseNote returns the sentence on a raise, without its final stop.
@@ -149,20 +153,21 @@ func endOfSkipAlert(d *verdict.Decision) string {
 }
 
 // rewindAdvice is endOfSkipAlert, and introduces the steps for a group that has not read those records.
-func (m *draft) rewindAdvice(d *verdict.Decision) string {
+func (m *draft) rewindAdvice(d *verdict.Decision) Note {
 	var before, otherwise string
+	var link Link
 	if d.Plan.InGroup.Waits {
 		before = "Do " + m.notBeforePlan()
 	}
 	switch {
 	case !advisesRewind(d):
-		otherwise = "Otherwise see the runbook."
+		otherwise, link = "Otherwise see the runbook.", ToLossRunbook
 	case d.Plan.InGroup.Waits:
 		otherwise = "Otherwise:"
 	default:
 		otherwise = "Otherwise, do " + m.notBeforePlan()
 	}
-	return sentences(before, endOfSkipAlert(d), otherwise)
+	return Note{sentences(before, endOfSkipAlert(d), otherwise), link}
 }
 
 func weeklyJobAdvice(plan *verdict.Plan) string {

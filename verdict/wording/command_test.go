@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
@@ -20,10 +21,10 @@ var oddNames = []string{
 func runWith(t *testing.T, function, command string, env ...string) string {
 	t.Helper()
 	program, _, _ := strings.Cut(command, " ")
-	shell := exec.Command("bash", "-c", program+"() { "+function+"; }; BOOTSTRAP=kafka:9092; "+command)
-	shell.Dir = t.TempDir()
-	shell.Env = append(shell.Environ(), env...)
-	out, err := shell.CombinedOutput()
+	bash := exec.Command("bash", "-c", program+"() { "+function+"; }; BOOTSTRAP=kafka:9092; "+command)
+	bash.Dir = t.TempDir()
+	bash.Env = append(bash.Environ(), env...)
+	out, err := bash.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s: %v: %s", command, err, out)
 	}
@@ -32,7 +33,7 @@ func runWith(t *testing.T, function, command string, env ...string) string {
 
 func wantArguments(t *testing.T, c Command, want ...string) {
 	t.Helper()
-	for _, line := range []string{c.Line(NeedsLogin), NeedsLogin.AddTo(c.Line(NoLogin))} {
+	for _, line := range []string{c.Line().For(shell.NeedsLogin), restoredCommand(c.Line().String()).For(shell.NeedsLogin)} {
 		got := strings.Split(strings.TrimSuffix(runWith(t, `printf '%s\0' "$@"`, line), "\x00"), "\x00")
 		if !slices.Equal(got, want) {
 			t.Errorf("%s passes %q, want %q", line, got, want)
@@ -54,7 +55,7 @@ func TestLoginIsAnArgumentWhateverTheName(t *testing.T) {
 func TestSavedOffsetsHaveTheRightColumns(t *testing.T) {
 	const describe = `printf 'GROUP TOPIC PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG\n%s orders 2 70 100 30\n' "$NAME"`
 	for _, name := range oddNames {
-		if got := runWith(t, describe, SaveOffsetsStep(name, true).Command+"; cat ./*.csv", "NAME="+name); got != "orders,2,70\n" {
+		if got := runWith(t, describe, saveOffsetsStep(name, true).Commands.String()+"; cat ./*.csv", "NAME="+name); got != "orders,2,70\n" {
 			t.Errorf("the file for %q has %q", name, got)
 		}
 	}
@@ -63,7 +64,7 @@ func TestSavedOffsetsHaveTheRightColumns(t *testing.T) {
 func TestPreviewOfAnAbandonedStreamsGroupNeedsNoMembers(t *testing.T) {
 	note := NoteOn(verdict.Standing{Group: "app", Kind: model.KindStreams, Status: forecast.StatusAbandoned})
 	const want = `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group 'app' --all-topics --reset-offsets --to-current --dry-run --export`
-	if note.Preview != want || !strings.HasPrefix(note.Command, "kafka-streams-groups.sh ") {
+	if note.Preview.String() != want || !strings.HasPrefix(note.Command.String(), "kafka-streams-groups.sh ") {
 		t.Errorf("got %+v", note)
 	}
 }

@@ -64,7 +64,7 @@ func (m *draft) addCure(d *verdict.Decision, c cure, surge string) {
 	if c.mayStillLose {
 		caution = m.refer.mayStillLose
 	}
-	m.afterwards = append(m.afterwards, sentences(start, c.text, caution, surge))
+	m.afterwards = append(m.afterwards, Note{Text: sentences(start, c.text, caution, surge)})
 }
 
 // mayNeedResetLater reports whether a group that is down will need a reset before its start, once its deadline has passed.

@@ -29,13 +29,15 @@ type sentence struct {
 // draft has the sentences and the commands for a decision, before any are left out.
 type draft struct {
 	why, what, advice []sentence
+	// links are the places that the advice refers to.
+	links []Link
 	// prohibition follows the headline of a message about a whole group, which is too long to have it with the advice.
 	prohibition sentence
 	// raise is the step that raises the retention, or is empty.
 	raise Step
 	// commands are the further steps with a command, and afterwards those without one. instead stands after them all.
 	commands   Steps
-	afterwards []string
+	afterwards []Note
 	instead    sentence
 	refer      *references
 }
@@ -48,7 +50,7 @@ func draftOf(d *verdict.Decision, refer *references) draft {
 	if saved := d.Saved; saved != nil {
 		return draft{
 			why: []sentence{{cause, saved.Why}}, what: []sentence{{background, saved.What}}, advice: []sentence{{essential, saved.Advice}},
-			commands: StepsOf(saved.Command, saved.Notes),
+			commands: restoredSteps(saved),
 		}
 	}
 	m := draft{why: why(d), what: what(d), refer: refer}
@@ -62,19 +64,39 @@ func draftOf(d *verdict.Decision, refer *references) draft {
 	return m
 }
 
+// addAdvice adds a note to the advice.
+func (m *draft) addAdvice(i importance, note Note) {
+	m.advice = append(m.advice, sentence{i, note.Text})
+	m.addLink(note.Link)
+}
+
+func (m *draft) addLink(link Link) {
+	if link != NoLink && !slices.Contains(m.links, link) {
+		m.links = append(m.links, link)
+	}
+}
+
 // steps returns all steps, with the notes that have at least some importance.
 func (m *draft) steps(least importance) Steps {
 	var steps Steps
-	if raise := m.raise; raise.Command != "" {
-		if least > cost && raise.Note != "" {
-			raise.Note = "Raise retention if it is lower."
+	if raise := m.raise; !raise.Command.IsEmpty() {
+		if least > cost && raise.Before.Text != "" {
+			raise.Before.Text = "Raise retention if it is lower."
 		}
 		steps = Steps{raise}
 	}
-	steps = slices.Concat(steps, m.commands).followedBy(m.afterwards...)
-	if len(steps) > 0 {
-		last := &steps[len(steps)-1]
-		last.Next = sentences(last.Next, m.instead.from(least))
+	steps = append(steps, m.commands...)
+	if len(steps) == 0 {
+		return nil
+	}
+	last := &steps[len(steps)-1]
+	last.Afterwards = slices.Concat(last.Afterwards, m.afterwards)
+	if instead := m.instead.from(least); instead != "" {
+		if len(last.Afterwards) == 0 {
+			last.Afterwards = []Note{{}}
+		}
+		final := &last.Afterwards[len(last.Afterwards)-1]
+		final.Text = sentences(final.Text, instead)
 	}
 	return steps
 }

@@ -80,3 +80,11 @@ func nextStep(p *verdict.GroupPlan, g plan.Gap) string {
 	}
 	return "Mend the cause, and check the plan again."
 }
+
+// startLink returns the place that the next step of a gap refers to.
+func startLink(p *verdict.GroupPlan) Link {
+	if p.HasGap(plan.BeyondLogEnd) {
+		return ToForecastRunbook
+	}
+	return NoLink
+}

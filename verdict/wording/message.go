@@ -1,19 +1,22 @@
 package wording
 
-import "kafka-retention-exporter/verdict"
+import (
+	"kafka-retention-exporter/internal/shell"
+	"kafka-retention-exporter/verdict"
+)
 
 // MaxMessage is the length limit of a message in bytes. Some Prometheus services reject label values over 1,024.
 const MaxMessage = 1000
 
 // Message returns the message of an alert: its headline, its text, and its commands last. If that is longer than MaxMessage,
 // the steps stay and sentences go, in the order of their importance. The group's page has them all.
-func Message(d *verdict.Decision, login Login) string {
+func Message(d *verdict.Decision, login shell.Login) string {
 	m := draftOf(d, &inMessage)
 	prose := make([]sentence, 0, 32) // The constant capacity keeps the slice on the stack.
 	for _, part := range [][]sentence{{{essential, headline(d)}, m.prohibition}, m.why, m.what, {{answer, pagingText(d.Paging)}}, m.advice} {
 		prose = append(prose, part...)
 	}
-	ending := func(least importance) string { return m.steps(least).WithLogin(login).MessageSuffix() }
+	ending := func(least importance) string { return m.steps(least).MessageSuffix(login) }
 	if message, fits := fit(prose, ending); fits {
 		return message
 	}

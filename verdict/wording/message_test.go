@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/plan"
@@ -42,10 +43,10 @@ func TestOnlyAMessageLogsIn(t *testing.T) {
 		},
 	}
 	const option = `"$BOOTSTRAP" --command-config admin.properties`
-	if message := Message(d, NeedsLogin); strings.Count(message, option) != 2 {
+	if message := Message(d, shell.NeedsLogin); strings.Count(message, option) != 2 {
 		t.Errorf("want both commands to log in: %s", message)
 	}
-	if others := Message(d, NoLogin) + Of(d).Command; strings.Contains(others, "--command-config") {
+	if others := Message(d, shell.NoLogin) + Of(d).Command; strings.Contains(others, "--command-config") {
 		t.Errorf("want no login in: %s", others)
 	}
 }
@@ -60,7 +61,7 @@ func TestShortenedPageKeepsTheEndOfAProtection(t *testing.T) {
 				Group: strings.Repeat("g", length), InGroup: movesAnOffset,
 			},
 		}
-		message := Message(d, NoLogin)
+		message := Message(d, shell.NoLogin)
 		hasCause, hasThreat := strings.Contains(message, "It has no members."), strings.Contains(message, retentionText(&d.Threat))
 		if hasCause && !hasThreat {
 			shortened++

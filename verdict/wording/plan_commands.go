@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/plan"
@@ -24,12 +26,15 @@ const (
 	maxTopicOptions = 60_000
 )
 
+// indent begins each further line of a command.
+const indent = "  "
+
 // resetFile is the file that a reset writes and then reads.
 const resetFile = "reset.csv"
 
 // raiseCommands returns the commands for the raises of a plan, and their Strimzi patches. Kafka's tool changes one topic at a
 // time, so those that are losing records come first.
-func raiseCommands(p *verdict.GroupPlan) (commands, patches string) {
+func raiseCommands(p *verdict.GroupPlan) (commands shell.Line, patches string) {
 	isLosing := map[string]bool{}
 	for _, o := range p.Offsets {
 		if o.Reason.Moves() || o.Rewind.IsKnown() {
@@ -44,15 +49,16 @@ func raiseCommands(p *verdict.GroupPlan) (commands, patches string) {
 			rest = append(rest, r)
 		}
 	}
-	var shell, strimzi []string
+	var lines []shell.Line
+	var strimzi []string
 	for _, r := range slices.Concat(first, rest) {
 		command := r.Change.Command()
-		shell = append(shell, command.Shell)
+		lines = append(lines, command.Shell)
 		if command.Strimzi != "" {
 			strimzi = append(strimzi, command.Strimzi)
 		}
 	}
-	return strings.Join(shell, "\n"), strings.Join(strimzi, "\n")
+	return shell.Join(lines, "\n"), strings.Join(strimzi, "\n")
 }
 
 // shiftByZero returns the dry runs that shift some committed offsets by 0. That moves an offset below the log start up to
@@ -61,12 +67,12 @@ func shiftByZero(group string, offsets []plan.PlannedOffset) (commands []Command
 	start := Tool(consumerGroupsTool).Group(group)
 	values := topicOptions(offsets)
 	for len(values) > 0 {
-		var options []string
+		command := slices.Clone(start)
 		for size := 0; len(values) > 0 && size < maxTopicOptions; values = values[1:] {
-			options = append(options, "--topic", values[0])
+			command = append(command, shell.Text("--topic "+human.ShellWord(values[0])))
 			size += len("--topic  ") + len(values[0])
 		}
-		commands = append(commands, start.With(options...).With("--reset-offsets", "--shift-by", "0", "--dry-run"))
+		commands = append(commands, command.With("--reset-offsets").Option("--shift-by", "0").With("--dry-run"))
 	}
 	return commands
 }
@@ -87,8 +93,8 @@ func topicOptions(offsets []plan.PlannedOffset) (values []string) {
 // setCommands returns a command that writes the targets of some offsets to a file, and the dry run that commits those. Kafka's
 // tool takes the log start for any lower offset.
 func setCommands(group string, offsets []plan.PlannedOffset) []Command {
-	set := Tool(consumerGroupsTool).Group(group).With("--reset-offsets", "--from-file", resetFile, "--dry-run")
-	return []Command{append(printTargets(offsets), ">"+resetFile), set}
+	set := Tool(consumerGroupsTool).Group(group).With("--reset-offsets").Option("--from-file", resetFile).With("--dry-run")
+	return []Command{append(printTargets(offsets), shell.Text(">"+resetFile)), set}
 }
 
 // printTargets returns a command that prints the targets of some offsets in the format of --from-file. printf is built into the
@@ -98,7 +104,7 @@ func printTargets(offsets []plan.PlannedOffset) Command {
 	for i, o := range offsets {
 		rows[i] = fmt.Sprintf("%s,%d,%d", o.Topic, o.Partition, o.Target)
 	}
-	return Command{"printf"}.With(`%s\n`).With(rows...)
+	return Command{shell.Text("printf")}.With(`%s\n`).With(rows...)
 }
 
 // rewound returns the offsets that a rewind sets, each with its target in that case. It includes those below the log start,
@@ -137,16 +143,19 @@ func RewindCommand(p verdict.GroupPlan) string {
 	if len(offsets) == 1 {
 		target := strconv.FormatInt(int64(offsets[0].Target), 10)
 		command := Tool(consumerGroupsTool).Group(p.Group).With("--topic", topicOptions(offsets)[0])
-		return command.With("--reset-offsets", "--to-offset", target, "--dry-run").Line(NoLogin)
+		return command.With("--reset-offsets", "--to-offset", target, "--dry-run").Line().String()
 	}
 	commands := setCommands(p.Group, offsets)
-	return commands[0].Line(NoLogin) + " && " + commands[1].Line(NoLogin)
+	return commands[0].Line().String() + " && " + commands[1].Line().String()
 }
 
-// RestoreSteps returns the dry run that gives a group without a plan the offsets that it had, or nil if there are none.
-func RestoreSteps(group string, offsets map[model.PartitionKey]model.Offset) Steps {
+// Restore is the dry run that gives a group without a plan the offsets that it had. The zero value has no steps.
+type Restore struct{ write, set shell.Line }
+
+// RestoreOf returns the Restore of some offsets. Without any, that only names the tool.
+func RestoreOf(group string, offsets map[model.PartitionKey]model.Offset) Restore {
 	if len(offsets) == 0 {
-		return nil
+		return Restore{set: shell.Text(consumerGroupsTool + " --reset-offsets")}
 	}
 	var sorted []plan.PlannedOffset
 	for partition, offset := range offsets {
@@ -154,31 +163,42 @@ func RestoreSteps(group string, offsets map[model.PartitionKey]model.Offset) Ste
 	}
 	slices.SortFunc(sorted, func(a, b plan.PlannedOffset) int { return a.Compare(b.PartitionKey) })
 	commands := setCommands(group, sorted)
+	return Restore{commands[0].Line(), commands[1].Line()}
+}
+
+// Steps returns the commands with their notes.
+func (r Restore) Steps() Steps {
+	switch {
+	case r.set.IsEmpty():
+		return nil
+	case r.write.IsEmpty():
+		return Steps{{Command: r.set}}
+	}
 	return Steps{
-		{Command: commands[0].Line(NoLogin), Note: "Write the offsets to a file."},
+		{Command: r.write, Before: Note{Text: "Write the offsets to a file."}},
 		{
-			Command: commands[1].Line(NoLogin),
-			Note:    "Unless it has read any of these partitions since, stop the group and set its offsets. " + useExecute,
-			Next:    "Wait a minute, and only then start the group.",
+			Command:    r.set,
+			Before:     Note{Text: "Unless it has read any of these partitions since, stop the group and set its offsets. " + useExecute},
+			Afterwards: []Note{{Text: "Wait a minute, and only then start the group."}},
 		},
 	}
 }
 
 // block returns commands for a person to paste. Each begins on a line of its own, and a long one continues on further lines.
-func block(commands []Command) string {
-	var lines []string
+func block(commands []Command) shell.Line {
+	var lines []shell.Line
 	for _, words := range commands {
-		lines = append(lines, words[0])
-		for i, word := range words[1:] {
-			line := &lines[len(lines)-1]
-			isValue := strings.HasPrefix(words[i], "--") && !strings.HasPrefix(word, "--")
-			if isValue || len(*line)+len(word) < blockWidth {
-				*line += " " + word
-				continue
+		var parts []shell.Line
+		first, width := 0, 0
+		for i, word := range words {
+			length := len(word.String())
+			if i > first && width+length > blockWidth {
+				parts = append(parts, words[first:i].Line())
+				first, width = i, len(indent)
 			}
-			*line += ` \`
-			lines = append(lines, "  "+word)
+			width += length + 1
 		}
+		lines = append(lines, shell.Join(append(parts, words[first:].Line()), " \\\n"+indent))
 	}
-	return strings.Join(lines, "\n")
+	return shell.Join(lines, "\n")
 }

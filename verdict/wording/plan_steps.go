@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/plan"
@@ -18,8 +19,9 @@ type PlanStep struct {
 	Kind StepKind
 	// Note says under which condition to do what, in whole sentences.
 	Note string
-	// Commands is a block for the shell, without the login option. It covers all topics of the step, and may be empty.
-	Commands string
+	Link Link
+	// Commands is a block for the shell. It covers all topics of the step, and may be empty.
+	Commands shell.Line
 	// Strimzi is a block that makes the same config changes on KafkaTopic resources, or is empty.
 	Strimzi string
 }
@@ -59,13 +61,12 @@ const maxNamedInPlan = 3
 func PlanSteps(p verdict.GroupPlan) []PlanStep {
 	steps := slices.Concat(raiseSteps(&p), offsetSteps(&p), byHandSteps(&p), notRaisedSteps(&p), causeSteps(&p))
 	if p.SaveOffsets {
-		save := SaveOffsetsStep(p.Group, p.HasMembers)
-		steps = append(steps, PlanStep{Kind: StepSave, Note: sentences(save.Note, save.Next), Commands: save.Command})
+		steps = append(steps, saveOffsetsStep(p.Group, p.HasMembers))
 	}
 	if len(p.Backfill) > 0 {
 		steps = append(steps, PlanStep{Kind: StepBackfill, Note: backfillNote(p.Backfill)})
 	}
-	return append(steps, PlanStep{Kind: StepStart, Note: StartText(&p, p.Start(plan.Choice{}))})
+	return append(steps, PlanStep{Kind: StepStart, Note: StartText(&p, p.Start(plan.Choice{})), Link: startLink(&p)})
 }
 
 // PlanCautions returns what the reader must know before any step of a plan.
@@ -97,7 +98,7 @@ func raiseSteps(p *verdict.GroupPlan) []PlanStep {
 		return nil
 	}
 	commands, patches := raiseCommands(p)
-	return []PlanStep{{StepRaise, raisesNote(p.Raises), commands, patches}}
+	return []PlanStep{{Kind: StepRaise, Note: raisesNote(p.Raises), Commands: commands, Strimzi: patches}}
 }
 
 // notRaisedSteps returns the notes on the topics that need a higher retention, and get none from the plan.
@@ -186,7 +187,7 @@ func offsetSteps(p *verdict.GroupPlan) (steps []PlanStep) {
 		steps[0].Note = sentences(steps[0].Note, connectorNote)
 	}
 	if len(steps) > 0 && p.NeverJoined {
-		steps[0].Note = sentences(steps[0].Note, RestartNote)
+		steps[0].Note, steps[0].Link = sentences(steps[0].Note, RestartNote), ToLossRunbook
 	}
 	return steps
 }
@@ -275,7 +276,7 @@ func byHandSteps(p *verdict.GroupPlan) []PlanStep {
 	default:
 		step.Note = sentences("If it should read "+partitionList(p.ByHand)+" and has still not read any of them, stop its consumers and set its offsets there.",
 			useExecute, CheckpointNote)
-		step.Commands = block(setCommands(p.Group, p.ByHand))
+		step.Link, step.Commands = ToLossRunbook, block(setCommands(p.Group, p.ByHand))
 	}
 	return []PlanStep{step}
 }
@@ -329,19 +330,21 @@ func topicsOf(offsets []plan.PlannedOffset) (topics []string) {
 func topicList(topics []string) string { return human.Escape(human.List(topics, maxNamedInPlan)) }
 
 // BesidesPlan returns the advice of a decision that no step of the group's plan has: what to do instead, and how to end the alert.
-func BesidesPlan(d *verdict.Decision) string {
-	plan := &d.Plan
+func BesidesPlan(d *verdict.Decision) Note {
+	plan, checkpoint := &d.Plan, checkpointAdvice(d)
 	switch {
 	case d.Saved != nil:
-		return ""
-	case d.Risk == verdict.Unknown, d.Risk == verdict.Failover:
-		return Of(d).Advice
+		return Note{}
+	case d.Risk == verdict.Unknown:
+		return Note{Of(d).Advice, ToForecastRunbook}
+	case d.Risk == verdict.Failover:
+		return Note{Text: Of(d).Advice}
 	case plan.Offsets == verdict.DeleteOffsets:
-		return NoteOn(*plan.Standing).Condition + `, delete its offsets with the commands under "Unused offsets".`
+		return Note{NoteOn(*plan.Standing).Condition + `, delete its offsets with the commands under "Unused offsets".`, ToUnusedOffsets}
 	case plan.Offsets == verdict.RestoreOffsets:
-		return sentences("The exporter does not know which offsets it had, so restore them before it starts.", retirementAdvice(plan.Retirement))
+		return Note{Text: sentences("The exporter does not know which offsets it had, so restore them before it starts.", retirementAdvice(plan.Retirement))}
 	case d.Risk == verdict.Skipped:
-		return sentences(checkpointAdvice(d), endOfSkipAlert(d))
+		return Note{sentences(checkpoint.Text, endOfSkipAlert(d)), checkpoint.Link}
 	}
-	return sentences(checkpointAdvice(d), weeklyJobAdvice(plan), retirementAdvice(plan.Retirement))
+	return Note{sentences(checkpoint.Text, weeklyJobAdvice(plan), retirementAdvice(plan.Retirement)), checkpoint.Link}
 }

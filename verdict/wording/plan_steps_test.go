@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/plan"
@@ -73,7 +74,7 @@ func TestEachResetOfAPlanHasItsOwnConditionAndPartitions(t *testing.T) {
 	}
 	start := []string{"--bootstrap-server", "b", "--command-config", "admin.properties", "--group", p.Group}
 	for i, w := range want {
-		calls := paste(t, NeedsLogin.AddTo(steps[i].Commands))
+		calls := paste(t, steps[i].Commands.For(shell.NeedsLogin))
 		if !strings.HasPrefix(steps[i].Note, w.note) || len(calls) != 1 || !slices.Equal(calls[0], slices.Concat(start, strings.Fields(w.arguments))) {
 			t.Errorf("step %d says %q and runs %q, want %+v", i+1, steps[i].Note, calls, w)
 		}
@@ -96,13 +97,13 @@ func TestBlocksOfAHugePlanFitIntoAShell(t *testing.T) {
 		}
 	}
 	steps := PlanSteps(p)
-	for line := range strings.Lines(steps[0].Commands + "\n" + steps[1].Commands) {
+	for line := range strings.Lines(steps[0].Commands.String() + "\n" + steps[1].Commands.String()) {
 		if len(line) > 4000 {
 			t.Fatalf("a line has %d bytes", len(line))
 		}
 	}
 	shifted := 0
-	for _, call := range paste(t, steps[0].Commands) {
+	for _, call := range paste(t, steps[0].Commands.String()) {
 		if size := len(strings.Join(call, " ")); size > 64<<10 || call[len(call)-1] != "--dry-run" {
 			t.Errorf("a command has %d bytes, and ends with %q", size, call[len(call)-1])
 		}
@@ -112,7 +113,7 @@ func TestBlocksOfAHugePlanFitIntoAShell(t *testing.T) {
 			}
 		}
 	}
-	set := len(paste(t, steps[1].Commands)[0]) - 8
+	set := len(paste(t, steps[1].Commands.String())[0]) - 8
 	if want := len(p.Offsets) / 2; shifted != want || set != want {
 		t.Errorf("%d offsets are shifted and %d set, want %d each", shifted, set, want)
 	}

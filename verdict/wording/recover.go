@@ -15,8 +15,9 @@ const (
 	atEverySidecar = "Do that at each sidecar."
 )
 
-// notBeforePlan follows the word "Do".
+// notBeforePlan follows the word "Do" in the advice, and adds its link to that.
 func (m *draft) notBeforePlan() string {
+	m.addLink(ToGroupPage)
 	return "not start or restart it until recover or " + m.refer.page + " says so."
 }
 
@@ -71,5 +72,5 @@ func (m *draft) recoverStep(d *verdict.Decision) Step {
 	if plan.InGroup.OnSidecars {
 		note = sentences(note, atEverySidecar)
 	}
-	return Step{Command: RecoverCommand(plan.Group, d.Address, options...).Line(NoLogin), Note: note}
+	return Step{Command: RecoverCommand(plan.Group, d.Address, options...).Line(), Before: Note{note, ToGroupPage}}
 }

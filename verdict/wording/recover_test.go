@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/plan"
 )
@@ -30,7 +31,7 @@ func TestMessageFollowsTheKindsOfStepInThePlan(t *testing.T) {
 	} {
 		d := lossAfterLowering()
 		d.Risk, d.Plan.InGroup, d.Evidence.HasMembers, d.Threat.Jump = c.risk, c.kinds, c.hasMembers, &verdict.Jump{}
-		message := Message(d, NoLogin)
+		message := Message(d, shell.NoLogin)
 		for _, phrase := range c.want {
 			if !strings.Contains(message, phrase) {
 				t.Errorf("%s: want %q in %s", name, phrase, message)
@@ -56,10 +57,10 @@ func TestLongNamesCostNoStep(t *testing.T) {
 				if risk == verdict.OffsetsExpire && !moves {
 					d.Plan.Offsets = verdict.SaveOffsets
 				}
-				steps := Of(d).Steps().WithLogin(NeedsLogin).Listed()
-				wantInMessage(t, d, steps[0].Command) // The note of the raise has a shorter form.
+				steps := Of(d).Steps.Listed()
+				wantInMessage(t, d, steps[0].Command.For(shell.NeedsLogin)) // The note of the raise has a shorter form.
 				for _, step := range steps[1:] {
-					wantInMessage(t, d, step.Note, step.Command)
+					wantInMessage(t, d, step.Before.Text, step.Command.For(shell.NeedsLogin))
 				}
 			}
 		}

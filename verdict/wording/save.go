@@ -6,20 +6,18 @@ import (
 	"unicode"
 )
 
-// SaveOffsetsStep returns the step that saves a group's committed offsets in a file. The file's name has the time, because a
+// saveOffsetsStep returns the step that saves a group's committed offsets in a file. The file's name has the time, because a
 // second run after the expiry would otherwise empty it.
-func SaveOffsetsStep(group string, hasMembers bool) Step {
-	command := exportOffsets(group).Line(NoLogin)
+func saveOffsetsStep(group string, hasMembers bool) PlanStep {
+	command := exportOffsets(group).Line()
 	if hasMembers { // The tool refuses to export the offsets of a group with members.
 		topic := columnsOf(group) + 1
-		command = Tool(consumerGroupsTool).Group(group).With("--describe").Line(NoLogin) +
-			fmt.Sprintf(` | awk -v OFS=, '$%[3]d ~ /^[0-9]+$/ {print $%[1]d, $%[2]d, $%[3]d; n++} END {exit !n}'`, topic, topic+1, topic+2)
+		command = Tool(consumerGroupsTool).Group(group).With("--describe").Line().
+			Add(fmt.Sprintf(` | awk -v OFS=, '$%[3]d ~ /^[0-9]+$/ {print $%[1]d, $%[2]d, $%[3]d; n++} END {exit !n}'`, topic, topic+1, topic+2))
 	}
-	return Step{
-		Command: command + " >" + fileName(group) + "-offsets-$(date +%s).csv",
-		Note:    "If it cannot run in time, save its offsets.",
-		Next:    "After an expiry, first restore the last non-empty file with --reset-offsets --from-file FILE --execute.",
-	}
+	const note = "If it cannot run in time, save its offsets. " +
+		"After an expiry, first restore the last non-empty file with --reset-offsets --from-file FILE --execute."
+	return PlanStep{Kind: StepSave, Note: note, Commands: command.Add(" >" + fileName(group) + "-offsets-$(date +%s).csv")}
 }
 
 const consumerGroupsTool = "kafka-consumer-groups.sh"

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/plan"
@@ -36,7 +37,7 @@ func lossAfterLowering() *verdict.Decision {
 
 func wantInMessage(t *testing.T, d *verdict.Decision, phrases ...string) {
 	t.Helper()
-	message := Message(d, NeedsLogin)
+	message := Message(d, shell.NeedsLogin)
 	for _, phrase := range phrases {
 		if !strings.Contains(message, phrase) || len(message) > MaxMessage {
 			t.Errorf("want %q within the limit, but got %d bytes: %s", phrase, len(message), message)
@@ -61,7 +62,7 @@ func TestShortenedSkipStillSaysWhatItIsAbout(t *testing.T) {
 	for length := 1; length < MaxMessage; length += 10 {
 		d.Plan.Group = strings.Repeat("g", length)
 		wantInMessage(t, d, "If it has read its backlog,", "silence this alert.")
-		text := strings.TrimPrefix(Message(d, NeedsLogin), headline(d))
+		text := strings.TrimPrefix(Message(d, shell.NeedsLogin), headline(d))
 		if strings.Contains(text, "missed them") && !strings.Contains(text, "5,000 records") {
 			t.Errorf("nothing says what it has skipped: %s", text)
 		}

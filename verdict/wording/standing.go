@@ -2,6 +2,7 @@ package wording
 
 import (
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
@@ -10,12 +11,13 @@ import (
 // StatusNote explains why a group is not expected to read a partition.
 type StatusNote struct {
 	Text string
-	// Command is a shell command that deletes the group's obsolete offsets. Condition is a phrase that says when to run
-	// it, such as "If it is retired". Both may be empty.
-	Condition, Command string
+	// Condition is a phrase that says when to run Command, such as "If it is retired". Both may be empty.
+	Condition string
+	// Command deletes the group's obsolete offsets.
+	Command shell.Line
 	// Preview is a read-only command that lists the offsets that Command would delete, as Kafka has no dry run for
 	// that.
-	Preview string
+	Preview shell.Line
 }
 
 // NoteOn returns a note that explains why a group is not expected to read a partition, and how to delete its offsets.
@@ -38,15 +40,15 @@ func NoteOn(s verdict.Standing) StatusNote {
 		return StatusNote{
 			Text:      "The group is probably abandoned. " + abandonedText + " Delete it only if it is retired.",
 			Condition: "If it is retired",
-			Command:   tool.With("--delete").Group(s.Group).Line(NoLogin),
-			Preview:   preview.Line(NoLogin),
+			Command:   tool.With("--delete").Group(s.Group).Line(),
+			Preview:   preview.Line(),
 		}
 	case forecast.StatusLeft:
 		return StatusNote{
 			Text:      leftText,
 			Condition: "Find that consumer, and only if it is retired",
-			Command:   tool.With("--delete-offsets", topicOption, s.Topic).Group(s.Group).Line(NoLogin),
-			Preview:   preview.Line(NoLogin),
+			Command:   tool.With("--delete-offsets", topicOption, s.Topic).Group(s.Group).Line(),
+			Preview:   preview.Line(),
 		}
 	case forecast.StatusNeverCommitted:
 		return StatusNote{Text: "The group has never committed an offset on this partition."}

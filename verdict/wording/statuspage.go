@@ -30,3 +30,16 @@ var (
 		deleteOffsets:      `If you are sure, delete them with the group's command under "Unused offsets".`,
 	}
 )
+
+// Link is a place that a sentence sends the reader to. The status page links to it after the sentence.
+type Link int
+
+// These are the values of a Link.
+const (
+	NoLink Link = iota
+	ToGroupPage
+	ToLosses
+	ToUnusedOffsets
+	ToLossRunbook
+	ToForecastRunbook
+)

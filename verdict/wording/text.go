@@ -5,6 +5,7 @@
 //   - threat.go says what will happen to the records, and losses.go what has happened.
 //   - advice.go says what to do, cure.go how to remove the cause, and recover.go when that is to follow the group's plan. command.go builds the commands.
 //   - message.go joins those into the message of an alert, after a headline. draft.go says which sentences go first.
+//   - steps.go has the steps as values, and restored.go reads them from the state file.
 //   - several.go has what a message says about a whole group.
 //   - statuspage.go has the sentences that the status page words differently.
 //   - plan_steps.go has the steps of a group's plan, and plan_start.go the answer about its start.
@@ -20,7 +21,13 @@ import (
 
 // Text explains a decision in whole sentences, without the group, the topic or the time left. It changes only when
 // the facts do, so that it can be a label value.
-type Text verdict.Text
+type Text struct {
+	verdict.Text
+	// Steps has what Command and Notes join.
+	Steps Steps
+	// Links are the places that Advice refers to.
+	Links []Link
+}
 
 // Of returns the text of a decision, which may be nil.
 func Of(d *verdict.Decision) Text { return textWithPaging(d, &inMessage) }
@@ -32,7 +39,7 @@ func textWithPaging(d *verdict.Decision, refer *references) Text {
 	if d == nil {
 		return Text{}
 	}
-	t := Text(textOf(d, refer))
+	t := textOf(d, refer)
 	t.What = sentences(t.What, pagingText(d.Paging))
 	return t
 }
@@ -70,25 +77,22 @@ var whyNoPage = map[verdict.Paging]string{
 func ToSave(d *verdict.Decision) verdict.Text {
 	lasting := *d
 	lasting.Threat.Expiry.Unread = 0
-	return textOf(&lasting, &inMessage)
+	return textOf(&lasting, &inMessage).Text
 }
 
-func textOf(d *verdict.Decision, refer *references) verdict.Text {
+func textOf(d *verdict.Decision, refer *references) Text {
 	if d.Saved != nil {
-		return *d.Saved
+		return Text{Text: *d.Saved, Steps: restoredSteps(d.Saved)}
 	}
 	m := draftOf(d, refer)
 	t := verdict.Text{Why: join(m.why, background), What: join(m.what, background), Advice: sentences(m.prohibition.text, join(m.advice, background))}
 	steps := m.steps(background)
-	t.Command, t.Notes = steps.Commands(), steps.Notes()
+	t.Command, t.Notes = steps.Commands("\n").String(), steps.Notes("\n")
 	if raise := messageRaise(&d.Plan); raise != nil {
 		t.Strimzi, t.Raise, t.RaiseWords = raise.Change.Command().Strimzi, raise.Limits, raiseWords(raise)
 	}
-	return t
+	return Text{t, steps, m.links}
 }
-
-// Steps returns each line of Command with its note.
-func (t Text) Steps() Steps { return StepsOf(t.Command, t.Notes) }
 
 // sentences joins the parts that are not empty with spaces.
 func sentences(parts ...string) string {

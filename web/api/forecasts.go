@@ -9,6 +9,7 @@ import (
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/jsonstream"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query"
@@ -176,8 +177,8 @@ func reportJSON(v *view.View, only selection) jsonReport {
 	out := jsonReport{
 		Up: v.Up(), Part: partJSON(v.Part),
 		ForecastsUnknown: map[string]int{}, UnknownGroups: []jsonUnknown{}, Hidden: jsonHidden{view.Truncate(nil), view.Truncate(nil)},
-		Problems: []jsonProblem{}, Findings: answers.Findings(only.Findings(v.Findings)),
-		Raises: answers.Raises(only.Raises(v.Raises)),
+		Problems: []jsonProblem{}, Findings: answers.Findings(only.Findings(v.Findings), shell.NoLogin),
+		Raises: answers.Raises(only.Raises(v.Raises), shell.NoLogin),
 	}
 	if v.Protection != nil && v.Current() {
 		out.Protect = new(query.NewProtectStatus(v.Protection))
@@ -211,7 +212,7 @@ func verdictsJSON(v *view.View, only selection) iter.Seq[answers.Verdict] {
 			if !only.subject(v, v.Verdicts[i].Group, v.Verdicts[i].Topic) {
 				continue
 			}
-			one := answers.NewVerdict(&v.Verdicts[i], v.Pair, v.Report.At)
+			one := answers.NewVerdict(&v.Verdicts[i], v.Pair, v.Report.At, shell.NoLogin)
 			one.Owner = v.Owner(one.Group, one.Topic)
 			one.Group, one.Topic = view.LabelValue(one.Group), view.LabelValue(one.Topic)
 			if !yield(one) {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"strconv"
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/engine/view"
@@ -60,11 +61,15 @@ func respond(w http.ResponseWriter, req *http.Request, body any) {
 }
 
 func (s *Server) check(req *http.Request) (none answers.CheckStream, err error) {
-	params, err := readParams(req, []string{"within"}, append(query.FilterParams(), "owner"))
+	params, err := readParams(req, []string{"within", "login"}, append(query.FilterParams(), "owner"))
 	if err != nil {
 		return none, err
 	}
 	within, err := param(params, "within", query.NoHorizon, input.NonNegativeDuration)
+	if err != nil {
+		return none, err
+	}
+	addsLogin, err := param(params, "login", false, strconv.ParseBool)
 	if err != nil {
 		return none, err
 	}
@@ -76,7 +81,7 @@ func (s *Server) check(req *http.Request) (none answers.CheckStream, err error) 
 	if owners := ownersIn(params); len(owners) > 0 {
 		filter = query.OwnedBy(filter, owners, v.LastVerdicts(), v.Losses("", ""), v.Owner)
 	}
-	return query.Check(v.Judged(), s.Now(), within, filter), nil
+	return query.Check(v.Judged(), s.Now(), within, filter, addsLogin), nil
 }
 
 func (s *Server) whatIf(ctx context.Context, v *view.View, params url.Values) (any, error) {

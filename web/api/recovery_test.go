@@ -26,7 +26,7 @@ func TestRecoveryHasThePlanAndItsPoll(t *testing.T) {
 			t.Fatalf("%+v", groupPlan)
 		}
 		advised := getJSON[answers.Check](r, "/api/v1/check?group=skipped").Verdicts[0].Steps[0].Command
-		if planned := groupPlan.Raises[0].Change.Shell(); planned != advised {
+		if planned := groupPlan.Raises[0].Change.Shell().String(); planned != advised {
 			t.Errorf("the plan has %s, and the message %s", planned, advised)
 		}
 	})

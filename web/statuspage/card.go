@@ -64,7 +64,8 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 func (s scene) newCard(r *row) card {
 	c := card{line: s.line(r), Finished: r.lossIsFinished(), Group: nameText(r.Group), URL: groupURL(r.Group), Text: s.explain("card", r.Verdict)}
 	if s.hasPlan {
-		c.Text = explanation{Why: c.Text.Why, What: c.Text.What, Advice: wording.BesidesPlan(r.Decision)}
+		advice := wording.BesidesPlan(r.Decision)
+		c.Text = explanation{Why: c.Text.Why, What: c.Text.What, Advice: advice.Text, Links: []wording.Link{advice.Link}}
 	}
 	if at := r.Deadline.Or(model.Forever); at != model.Forever {
 		c.Deadline, c.Caption = formatTime(at), wording.Caption(r.Verdict, s.now)

@@ -40,19 +40,13 @@ func patchesOf(id, patches string) configChange {
 // explanation is the data of the template "text".
 type explanation struct {
 	wording.Text
-	// Explained has the commands that have a note. The template shows them in place of Command.
-	Explained wording.Steps
-	Change    configChange
-	GroupURL  string // empty on the group's own page
+	Change   configChange
+	GroupURL string // empty on the group's own page
 }
 
 // explain returns the text of a verdict with the steps of its message. place tells the card from the table.
 func (s scene) explain(place string, v *verdict.Verdict) explanation {
 	text := wording.OnStatusPage(v.Decision)
 	id, changesLimit := place+"-"+topicID(v.Group, v.Topic).String(), text.Raise != topicconfig.Limits{}
-	e := explanation{Text: text, GroupURL: groupURL(v.Group), Change: s.changeOf(id, v.Topic, changesLimit, text.Strimzi)}
-	if text.Notes != "" { // Otherwise its advice explains the only command.
-		e.Explained = text.Steps().Listed()
-	}
-	return e
+	return explanation{Text: text, GroupURL: groupURL(v.Group), Change: s.changeOf(id, v.Topic, changesLimit, text.Strimzi)}
 }

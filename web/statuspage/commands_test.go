@@ -9,11 +9,13 @@ import (
 
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 const (
@@ -73,9 +75,15 @@ func TestEveryCommandLogsInIfTheExporterDoes(t *testing.T) {
 					t.Errorf("secured %t: %d commands log in, want %d", secured, got, want)
 				}
 				for _, route := range []string{"forecasts", "check", "losses"} {
-					if strings.Contains(r.Get("/api/v1/"+route).Body.String(), "--command-config") {
+					body := r.Get("/api/v1/" + route).Body.String()
+					inNotes := strings.Count(body, `kafka-delete-records.sh --bootstrap-server \"$BOOTSTRAP\" --command-config`)
+					if strings.Count(body, "--command-config") > inNotes {
 						t.Errorf("secured %t: a command of %s logs in", secured, route)
 					}
+				}
+				asked := r.Get("/api/v1/check?login=true").Body.String()
+				if got := strings.Count(asked, "--command-config"); secured && got < strings.Count(asked, "$BOOTSTRAP") || !secured && got > 0 {
+					t.Errorf("secured %t: %d commands log in with login=true", secured, got)
 				}
 			})
 		}
@@ -83,16 +91,14 @@ func TestEveryCommandLogsInIfTheExporterDoes(t *testing.T) {
 }
 
 func TestCommandsOfRaisesAndProtectLogIn(t *testing.T) {
-	const tool = "kafka-configs" + toServer
 	get := pagesAfter(t, engine.Result{
 		Snapshot: &model.Snapshot{Secured: true},
-		Raises:   []raised.Raise{{Topic: "orders", Safe: true, Command: tool + " rollback"}},
+		Raises:   []raised.Raise{{Topic: "orders", Safe: true, Command: shell.Tool("kafka-configs.sh").Add(" rollback")}},
 		Protection: &protect.Status{StateKnown: true, Problems: []protect.Problem{
-			{Reason: protect.StateTopic, Message: "Create it: " + tool + " sentence"},
-			{Topic: "orders", Reason: protect.OffsetsExpired, Message: "Reset it.", Command: tool + " step"},
+			{Topic: "orders", Reason: protect.OffsetsExpired, Message: "Reset it.", Restore: wording.RestoreOf("billing", map[model.PartitionKey]model.Offset{{Topic: "orders"}: 7})},
 		}},
 	}, 0)
 	for _, url := range []string{"/", billingPage, billingPair} {
-		says(t, get(url), 1, withLogin+"rollback", withLogin+"sentence", withLogin+"step")
+		says(t, get(url), 1, withLogin+"rollback", withLogin+"--group 'billing' --reset-offsets --from-file")
 	}
 }

@@ -144,7 +144,7 @@ func (s scene) whyMissing(name string) string {
 func (s scene) deletionNotes(topics []*row) (notes []wording.StatusNote) {
 	for _, t := range topics {
 		for i := t.From; i < t.To && !t.Requirement.Required(); i++ {
-			if note := advice.NoteOn(s.Report.Pair(i)); note.Command != "" {
+			if note := advice.NoteOn(s.Report.Pair(i)); !note.Command.IsEmpty() {
 				notes = appendNew(notes, note)
 				break
 			}

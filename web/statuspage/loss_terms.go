@@ -10,6 +10,14 @@ import (
 // term is a phrase in the table of losses. Its meaning stands once, above the table.
 type term struct{ Name, Meaning string }
 
+// Link returns the place that the meaning refers to.
+func (t term) Link() wording.Link {
+	if t == doubtTerms[losses.DoubtRewindPending] {
+		return wording.ToLossRunbook
+	}
+	return wording.NoLink
+}
+
 // The columns that hold ranges.
 var (
 	deletedTerm       = term{"Deleted unread", "Kafka deleted these records before the group read them. Backfill them."}

@@ -17,12 +17,12 @@ import (
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
-	"kafka-retention-exporter/verdict/wording"
 	"kafka-retention-exporter/web/httpcache"
 	"kafka-retention-exporter/web/lag"
 )
@@ -120,12 +120,12 @@ func (p *Pages) forget(collected weak.Pointer[view.View]) {
 func New(cfg Config) *Pages { return &Pages{cfg: cfg} }
 
 // templatesFor parses each set at its first use, because an exporter needs only one of them.
-var templatesFor = map[wording.Login]func() *template.Template{
-	wording.NoLogin:    parsedOnce(wording.NoLogin),
-	wording.NeedsLogin: parsedOnce(wording.NeedsLogin),
+var templatesFor = map[shell.Login]func() *template.Template{
+	shell.NoLogin:    parsedOnce(shell.NoLogin),
+	shell.NeedsLogin: parsedOnce(shell.NeedsLogin),
 }
 
-func parsedOnce(login wording.Login) func() *template.Template {
+func parsedOnce(login shell.Login) func() *template.Template {
 	return sync.OnceValue(func() *template.Template {
 		return template.Must(template.New("").Funcs(templateFuncs(login)).ParseFS(templates, "templates/*.html"))
 	})
@@ -133,21 +133,21 @@ func parsedOnce(login wording.Login) func() *template.Template {
 
 // templateFuncs returns the functions of the templates. Commands pass through "withLogin", which adds the login option.
 // Their names are quoted for a shell. Other text that may hold a name passes through "escape".
-func templateFuncs(login wording.Login) template.FuncMap {
+func templateFuncs(login shell.Login) template.FuncMap {
 	return template.FuncMap{
 		"across":      across,
 		"count":       human.Count[int],
 		"escape":      human.Escape,
-		"linked":      linked,
+		"linkTo":      linkTo,
 		"linkedSteps": linkedSteps,
-		"withoutFrom": withoutFrom.Replace,
-		"withLogin":   login.AddTo,
+		"withLogin":   func(command shell.Line) string { return command.For(login) },
+		"login":       func() shell.Login { return login },
 		"nameParts":   nameParts,
 		"strimziNote": func() string { return topicconfig.StrimziNote },
 	}
 }
 
-func (p *Pages) render(w http.ResponseWriter, req *http.Request, login wording.Login, code int, name string, data any) {
+func (p *Pages) render(w http.ResponseWriter, req *http.Request, login shell.Login, code int, name string, data any) {
 	httpcache.ServeUncached(w, req, code, "text/html; charset=utf-8", func(to io.Writer) error {
 		return templatesFor[login]().ExecuteTemplate(to, name, data)
 	})

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/query/historytext"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/plan"
@@ -19,9 +20,9 @@ const (
 // planText is the data of plan.html.
 type planText struct {
 	Summary  line
-	Cautions []string
-	// Recover is the command that takes the first RecoverSteps steps. It is empty if it would have nothing to do.
-	Recover      string
+	Cautions []wording.Note
+	// Recover is the command that takes the first RecoverSteps steps. It is nil if it would have nothing to do.
+	Recover      *shell.Line
 	RecoverSteps int
 	Steps        []planStep
 	LossesURL    string
@@ -30,6 +31,7 @@ type planText struct {
 type planStep struct {
 	Kind   wording.StepKind
 	Note   string
+	Link   wording.Link
 	Block  commandBlock
 	Change configChange
 	Remark string
@@ -37,14 +39,17 @@ type planStep struct {
 
 // commandBlock is the data of the template "block": commands that are pasted at once.
 type commandBlock struct {
-	ID, Text string // ID is unique on the page.
+	ID   string // ID is unique on the page.
+	Text shell.Line
 }
 
 // Lines returns how many lines the block has.
-func (b commandBlock) Lines() int { return strings.Count(b.Text, "\n") + 1 }
+func (b commandBlock) Lines() int { return strings.Count(b.Text.String(), "\n") + 1 }
 
 // IsLong reports whether the block is folded.
-func (b commandBlock) IsLong() bool { return b.Lines() > maxOpenLines || len(b.Text) > maxOpenBytes }
+func (b commandBlock) IsLong() bool {
+	return b.Lines() > maxOpenLines || len(b.Text.String()) > maxOpenBytes
+}
 
 const outputTopicsNote = "If the job writes records with the timestamps of its input, as Kafka Streams does, raise its output " +
 	"topics too before it starts. Otherwise Kafka may delete its output at the next retention check."
@@ -55,12 +60,15 @@ func (s scene) planOf(group string, summary line) *planText {
 	if err != nil {
 		return nil // The page says why it does not know the group.
 	}
-	text := &planText{Summary: summary, Cautions: wording.PlanCautions(groupPlan), LossesURL: historytext.RangesPath(group)}
+	text := &planText{Summary: summary, LossesURL: historytext.RangesPath(group)}
+	for _, caution := range wording.PlanCautions(groupPlan) {
+		text.Cautions = append(text.Cautions, wording.Note{Text: caution})
+	}
 	answer := groupPlan.Start(plan.Choice{}).Answer
 	var options []string
 	for i, step := range wording.PlanSteps(groupPlan) {
 		if step.Kind == wording.StepStart && answer == plan.StartWait { // As a late step it could be below the first screen.
-			text.Cautions = slices.Insert(text.Cautions, 0, step.Note)
+			text.Cautions = slices.Insert(text.Cautions, 0, wording.Note{Text: step.Note, Link: step.Link})
 			continue
 		}
 		if step.Kind == wording.StepRewind {
@@ -71,7 +79,7 @@ func (s scene) planOf(group string, summary line) *planText {
 		}
 		id := string(step.Kind)
 		text.Steps = append(text.Steps, planStep{
-			Kind: step.Kind, Note: step.Note, Block: commandBlock{"step-" + id, step.Commands}, Change: patchesOf(id, step.Strimzi),
+			Kind: step.Kind, Note: step.Note, Link: step.Link, Block: commandBlock{"step-" + id, step.Commands}, Change: patchesOf(id, step.Strimzi),
 		})
 	}
 	needsNoStart := groupPlan.HasMembers || groupPlan.KeepsUp && len(groupPlan.Causes) == 0
@@ -80,7 +88,7 @@ func (s scene) planOf(group string, summary line) *planText {
 		return nil
 	}
 	if text.RecoverSteps > 0 || groupPlan.HasGap(plan.TopicsExcluded) {
-		text.Recover = wording.RecoverCommand(group, s.Address, options...).Line(wording.NoLogin)
+		text.Recover = new(wording.RecoverCommand(group, s.Address, options...).Line())
 	}
 	if len(groupPlan.Raises) > 0 || s.hasExtendedTopic(groupPlan) {
 		text.Steps[0].Remark = outputTopicsNote

@@ -11,6 +11,7 @@ import (
 
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/exportertest"
@@ -134,8 +135,8 @@ func TestOneBlockRestoresAllTopicsThatAreSafe(t *testing.T) {
 	for i := range 200 {
 		raise := raised.Raise{Topic: fmt.Sprintf("t%03d", i), Message: "It would lose records."}
 		if i%4 > 0 {
-			raise.Safe, raise.Message, raise.Command = true, "The rollback deletes old records:", "restore "+raise.Topic
-			want = append(want, raise.Command)
+			raise.Safe, raise.Sentences, raise.Command = true, "The rollback deletes old records.", shell.Text("restore "+raise.Topic)
+			want = append(want, raise.Command.String())
 		}
 		raises = append(raises, raise)
 	}

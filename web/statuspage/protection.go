@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict"
@@ -69,7 +70,7 @@ type restoreText struct {
 	Cautions     []topicNote
 	MoreCautions int // topics
 	// Rollback is the command that checks the topics anew and restores them.
-	Rollback string
+	Rollback shell.Line
 	Block    commandBlock
 	Change   configChange
 }
@@ -229,7 +230,7 @@ func (s scene) raisedTopic(t *topicFacts) raisedTopic {
 
 // rollbackCommand returns the dry run for the only selected group, or else for all topics. If that would restore other
 // topics than those shown, it names the topics.
-func (s scene) rollbackCommand(listed listing) string {
+func (s scene) rollbackCommand(listed listing) shell.Line {
 	group := listed.Group()
 	read := topicsOf(groupRows(ofGroup(s.topics, group)))
 	var options []string
@@ -246,25 +247,26 @@ func (s scene) rollbackCommand(listed listing) string {
 		}
 	}
 	if coversOthers && len(options) > 0 {
-		return wording.RollbackCommand("", s.Address).With(options...).Line(wording.NoLogin)
+		return wording.RollbackCommand("", s.Address).With(options...).Line()
 	}
-	return wording.RollbackCommand(group, s.Address).Line(wording.NoLogin)
+	return wording.RollbackCommand(group, s.Address).Line()
 }
 
 // restoreOf returns the rollbacks that are safe, however many topics the section leaves out.
-func restoreOf(topics []*topicFacts, rollbackCommand string) *restoreText {
+func restoreOf(topics []*topicFacts, rollbackCommand shell.Line) *restoreText {
 	restore := restoreText{Rollback: rollbackCommand}
 	cautioned := map[string][]string{}
-	var commands, patches []string
+	var commands []shell.Line
+	var patches []string
 	for _, t := range topics {
 		if t.raise == nil || !t.raise.Safe {
 			continue
 		}
-		restore.Messages = append(restore.Messages, topicNote{t.Topic, strings.TrimSuffix(t.raise.Message, ":") + "."})
+		restore.Messages = append(restore.Messages, topicNote{t.Topic, t.raise.Sentences})
 		if caution := t.raise.Caution; caution != "" {
 			cautioned[caution] = append(cautioned[caution], t.Topic)
 		}
-		commands = append(commands, human.Escape(t.raise.Command))
+		commands = append(commands, t.raise.Command)
 		if t.raise.Strimzi != "" {
 			patches = append(patches, human.Escape(t.raise.Strimzi))
 		}
@@ -275,7 +277,7 @@ func restoreOf(topics []*topicFacts, rollbackCommand string) *restoreText {
 	if restore.IsFolded() {
 		restore.Cautions, restore.MoreCautions = topicNotes(cautioned)
 	}
-	restore.Block = commandBlock{"restore-commands", strings.Join(commands, "\n")}
+	restore.Block = commandBlock{"restore-commands", shell.Join(commands, "\n")}
 	restore.Change = patchesOf("restore", strings.Join(patches, "\n"))
 	return &restore
 }
@@ -304,13 +306,9 @@ func (s scene) protectProblems(problems []protect.Problem) (out []protectProblem
 	}
 	slices.SortStableFunc(all, func(a, b *folded) int { return b.severity.Rank() - a.severity.Rank() })
 	for _, f := range all {
-		message := f.Message
-		if f.Topic == "" { // A problem with the state topic may end with the command that fixes it.
-			message = s.Login().AddTo(message)
-		}
 		out = append(out, protectProblem{
 			Level: "level-" + severityName(f.severity), Severity: wording.Severity(f.severity),
-			Groups: human.List(f.groups, shownNames), Message: message, Steps: wording.StepsOf(f.Command, f.Notes).Listed(),
+			Groups: human.List(f.groups, shownNames), Message: f.Message, Steps: f.Restore.Steps().Listed(),
 		})
 	}
 	return out

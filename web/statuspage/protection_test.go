@@ -13,12 +13,15 @@ import (
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/wording"
 	"kafka-retention-exporter/web/lag"
 	"kafka-retention-exporter/web/statuspage"
 )
@@ -100,7 +103,7 @@ func TestPlainExporterOffersTheStrimziPatchAndNothingOfProtect(t *testing.T) {
 		page := get(url)
 		command := captures(page, `class="command[^"]*">(kafka-configs[^<]*)`)[0]
 		raise := topicconfig.Set("orders", topicconfig.Entry{Name: "retention.ms", Value: captures(command, `retention\.ms=(\d+)`)[0]})
-		says(t, page, places, raise.Shell, topicconfig.StrimziNote+" "+raise.Strimzi)
+		says(t, page, places, raise.Shell.String(), topicconfig.StrimziNote+" "+raise.Strimzi)
 		says(t, page, 0, "protect", "Raised retention", "extended")
 	}
 }
@@ -133,8 +136,8 @@ func TestExtensionIsOnEveryPageOfItsTopic(t *testing.T) {
 }
 
 func TestProblemShowsItsCommandOnce(t *testing.T) {
-	const command = "reset the offsets"
-	problems := []protect.Problem{{Topic: "clicks", Group: "gone", Reason: protect.OffsetsExpired, Message: "Restore them.", Command: command}}
+	const command = "kafka-consumer-groups.sh --reset-offsets"
+	problems := []protect.Problem{{Topic: "clicks", Group: "gone", Reason: protect.OffsetsExpired, Message: "Restore them.", Restore: wording.RestoreOf("gone", nil)}}
 	page := pagesAfter(t, protecting(problems, extension("clicks", "gone")), 0)("/group?name=gone")
 	says(t, page, 1, command)
 	if got := captures(page, `class="command">([^<]*)`); !slices.Equal(got, []string{command}) {
@@ -167,7 +170,7 @@ func TestUnknownStateIsNotShownAsNoExtension(t *testing.T) {
 func TestRaisesShowTheirCommandOnceItIsSafe(t *testing.T) {
 	get := pagesAfter(t, engine.Result{Raises: []raised.Raise{
 		{Topic: "clicks", Message: "It would lose records."},
-		{Topic: "orders", Safe: true, Message: "Restore it:", Command: "restore orders", Strimzi: "patch orders"},
+		{Topic: "orders", Safe: true, Message: "Restore it:", Sentences: "Restore it.", Command: shell.Text("restore orders"), Strimzi: "patch orders"},
 	}}, 0)
 	safe := "The old retention of 1 topic is safe again. Restoring it deletes the records beyond it. orders: Restore it. " +
 		"Set BOOTSTRAP to a broker's address, and run this. It changes nothing, and prints the command that checks all groups again and restores the topics. " +
@@ -185,7 +188,7 @@ func TestNoFoldHidesTheRecordsThatARollbackLeavesOut(t *testing.T) {
 	const note = "That leaves out the unread records of group audit."
 	var raises []raised.Raise
 	for _, topic := range []string{"a", "b", "c", "d"} {
-		raises = append(raises, raised.Raise{Topic: topic, Safe: true, Message: note, Caution: note, Command: "restore"})
+		raises = append(raises, raised.Raise{Topic: topic, Safe: true, Message: note, Sentences: note, Caution: note, Command: shell.Text("restore")})
 	}
 	beforeFold, _, _ := strings.Cut(protectionSection(pagesAfter(t, engine.Result{Raises: raises}, 0)("/")), "<details")
 	if !strings.Contains(words(beforeFold), "a, b, c, d: "+note) {
@@ -235,7 +238,7 @@ func TestProtectionEscapesNamesAndMessages(t *testing.T) {
 	extended := extension(markup, markup)
 	extended.Note = markup + "!"
 	poll := protecting([]protect.Problem{{Topic: markup, Group: markup, Message: markup + "?"}}, extended, protect.TopicStatus{Topic: "a" + markup, Note: markup})
-	poll.Protection.StateErr, poll.Raises = markup, []raised.Raise{{Topic: markup, Safe: true, Message: markup, Command: markup, Strimzi: markup}}
+	poll.Protection.StateErr, poll.Raises = markup, []raised.Raise{{Topic: markup, Safe: true, Message: markup, Sentences: markup, Command: shell.Text(human.Escape(markup)), Strimzi: markup}}
 	page := pagesAfter(t, poll, 0)("/")
 	if strings.Contains(page, "<img") || strings.Contains(page, "\u202e") || strings.Contains(page, "\xff") {
 		t.Errorf("unescaped text:\n%s", page)

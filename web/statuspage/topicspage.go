@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
 	parse "kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	queries "kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
@@ -37,7 +38,7 @@ type topicsPage struct {
 type fitRow struct {
 	answers.FitCells
 	Name, URL, Level, Readers, LagBy, Reason, LastWritten string
-	Command                                               string
+	Command                                               shell.Line
 	Extension                                             *extensionText // This is nil unless protect has raised the topic. The cells go by the original limits.
 }
 
@@ -77,7 +78,7 @@ func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
 		switch {
 		case t.Fit == advice.CanShorten.String():
 			page.Warning = answers.ShorteningWarning
-			row.Command = `kafka-retention-exporter whatif --from="$EXPORTER" ` + row.WhatIf
+			row.Command = shell.Text(`kafka-retention-exporter whatif --from="$EXPORTER" ` + row.WhatIf)
 		case t.Fit == advice.TooShort.String() && row.Extension == nil: // The command could lower an extended limit.
 			row.Command = raiseCommand(t, s.Snapshot.Topics[t.Topic])
 		case isKeptForAReason(t) && shared[t.Reason]:
@@ -112,7 +113,7 @@ func (p *topicsPage) noteSharedReasons(topics []answers.TopicFit) map[string]boo
 }
 
 // raiseCommand returns the command that sets the limits which a topic needs, or nothing if none is named.
-func raiseCommand(t answers.TopicFit, topic model.Topic) string {
+func raiseCommand(t answers.TopicFit, topic model.Topic) shell.Line {
 	var entries []topicconfig.Entry
 	for _, key := range topicconfig.Keys() {
 		if value, named := t.Limits[string(key)]; named {
@@ -120,7 +121,7 @@ func raiseCommand(t answers.TopicFit, topic model.Topic) string {
 		}
 	}
 	if len(entries) == 0 {
-		return ""
+		return shell.Line{}
 	}
 	return topicconfig.SetLimits(t.Topic, topic, entries...).Shell
 }

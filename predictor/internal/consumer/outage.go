@@ -33,7 +33,9 @@ func (t *Tracker) noteMissedPolls(at model.Instant, poll model.Millis) {
 		return
 	}
 	t.missedPolls = true
-	t.outage.toCheck = outageAdvances
+	if !t.restored || gap <= longestDowntimeAtOldRate {
+		t.outage.toCheck = outageAdvances
+	}
 }
 
 // slowedByOutage reports whether the committed offset has risen more slowly than usual just after missed polls. An

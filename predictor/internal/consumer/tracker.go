@@ -90,9 +90,11 @@ type Reading struct {
 	Offset    model.Offset  // Offset is the committed offset.
 	Lag       model.Offset  // Lag is the number of unread offsets that are still in the log.
 	AfterLoss bool          // The consumer jumped to Offset over deleted records.
-	Inactive  bool          // No poll has seen the group with a member or with a changed offset.
-	Undated   bool          // The timestamp of the record at Offset is still being looked up.
-	NoMembers bool          // The group had members and has none.
+	// MovedByTool is set if the offset has just moved up to the log start while the group had no members.
+	MovedByTool bool
+	Inactive    bool // No poll has seen the group with a member or with a changed offset.
+	Undated     bool // The timestamp of the record at Offset is still being looked up.
+	NoMembers   bool // The group had members and has none.
 }
 
 // State is what a Tracker concludes about its consumer from the polls so far.
@@ -149,6 +151,9 @@ func (t *Tracker) Observe(log *history.Log, bases *segments.Bases, r Reading) {
 	t.unmoved = r.Lag > 0 && (firstPoll || stillUnmoved)
 
 	jumpedWhileRunning := r.AfterLoss && t.wasRunning(waitUnit)
+	if r.MovedByTool && !t.advancing() {
+		t.advances = 0 // Two such moves are no rate.
+	}
 	if jumpedWhileRunning || t.slowedByOutage(r, log.Poll()) {
 		// The move does not show how fast the consumer reads, so it is left out of the rate.
 		t.skipGap(r.At, r.Offset)

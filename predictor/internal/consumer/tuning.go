@@ -82,6 +82,8 @@ const (
 	// An outage can slow two rises of the committed offset: the rise that spans the outage, and the next one, during
 	// which the consumer reconnects.
 	outageAdvances = 2
+	// After a longer downtime of the exporter, the earlier consumption rate is too old to carry on.
+	longestDowntimeAtOldRate model.Millis = 60 * 60 * 1000
 	// A rise of the committed offset is slow if it is less than slowShare of what the previous rate predicts.
 	slowShare = 0.95
 )

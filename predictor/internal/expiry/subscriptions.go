@@ -74,9 +74,12 @@ func (gs *Groups) followPatterns(topics map[string]model.Topic) {
 			created = append(created, topic)
 		}
 	}
+	if len(created) == 0 {
+		return
+	}
 	for name, pattern := range gs.patterns {
 		listed := &gs.all[name].listed
-		if len(created) == 0 || listed.HasMembers() {
+		if listed.HasMembers() {
 			continue
 		}
 		for _, topic := range created {

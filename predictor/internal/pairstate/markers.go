@@ -79,6 +79,7 @@ func (q *Pair) HasLoneRecord() bool { return q.remainder != nil && q.remainder.H
 func hasLoneRecord(poll *Poll, first model.Offset, now model.Instant) bool {
 	ends := poll.Partition.Log().HighWatermarks()
 	firstPolled, firstEnd, _ := ends.First()
+	var longestPause model.Millis
 	for offset := max(int64(first), firstEnd); offset < int64(poll.Partition.Log().End()); offset++ {
 		previousBy, _ := ends.Passed(offset)
 		cameAfter, _ := ends.Before(offset + 1)
@@ -88,11 +89,11 @@ func hasLoneRecord(poll *Poll, first model.Offset, now model.Instant) bool {
 			nextAfter, _ = poll.Partition.Log().EndRead().At()
 		}
 		pause := min(cameAfter.Sub(max(previousBy, firstPolled)), min(now, nextAfter).Sub(cameBy))
-		if sawArrival && pause > 0 && pause/2 > longestTransaction(poll.Snapshot) {
-			return true
+		if sawArrival {
+			longestPause = max(longestPause, pause)
 		}
 	}
-	return false
+	return longestPause > 0 && longestPause/2 > longestTransaction(poll.Snapshot)
 }
 
 // longestTransaction returns the longest timeout that any broker allows. Each can coordinate transactions, so one that is unknown

@@ -249,12 +249,13 @@ func (q *Pair) observeConsumption(poll *Poll, moved bool) {
 		return
 	}
 	q.consumer.Observe(log, poll.Partition.Bases(), consumer.Reading{
-		At:        max(q.readAt, poll.Snapshot.Started),
-		Offset:    slowest,
-		Lag:       lag,
-		AfterLoss: q.counter.BelowLogStart() || q.resets.jumped,
-		Inactive:  q.activity.Inactive,
-		NoMembers: ConsumersLeft(poll.Group),
-		Undated:   !moved && poll.awaitsTimestamp(slowest),
+		At:          max(q.readAt, poll.Snapshot.Started),
+		Offset:      slowest,
+		Lag:         lag,
+		AfterLoss:   q.counter.BelowLogStart() || q.resets.jumped,
+		MovedByTool: moved && slowest == log.Start() && !poll.Group.HasMembers(),
+		Inactive:    q.activity.Inactive,
+		NoMembers:   ConsumersLeft(poll.Group),
+		Undated:     !moved && poll.awaitsTimestamp(slowest),
 	})
 }

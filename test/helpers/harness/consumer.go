@@ -66,6 +66,8 @@ type Consumer struct {
 	Rate        int   // records per second
 	CommitEvery time.Duration
 	Buffer      int // bytes fetched ahead
+	// MetadataAge is metadata.max.age.ms, or 0 for the default.
+	MetadataAge time.Duration
 }
 
 // NewConsumer describes a consumer with the usual settings.
@@ -133,6 +135,9 @@ func (c Consumer) properties(brokers []string) (all []string) {
 		return all
 	}
 	set("group.id", c.Group)
+	if c.MetadataAge > 0 {
+		set("metadata.max.age.ms", c.MetadataAge.Milliseconds())
+	}
 	set("isolation.level", "read_committed")
 	set("enable.auto.commit", c.CommitEvery != ManualCommit)
 	set("auto.commit.interval.ms", c.CommitEvery.Milliseconds())

@@ -108,9 +108,8 @@ func checkFirstScreen(t *testing.T, s *testServer) {
 	}
 	for _, step := range next.Steps {
 		wanted = append(wanted, step.Command)
-		text := wording.Text{Command: step.Command, Notes: onStatusPage.Replace(step.Note)}
-		for _, listed := range text.Steps().Listed() {
-			wanted = append(wanted, listed.Note)
+		for note := range strings.SplitSeq(onStatusPage.Replace(step.Note), "Afterwards: ") {
+			wanted = append(wanted, strings.TrimSpace(note))
 		}
 	}
 	for _, want := range wanted {

@@ -12,9 +12,7 @@ import (
 
 // unlinkedJS returns the sentences that send the reader somewhere without a link.
 const unlinkedJS = `[...document.querySelectorAll("main :is(p, dd)")].filter((sentence) => {
-	const plain = sentence.cloneNode(true);
-	plain.querySelectorAll("a").forEach((link) => link.remove());
-	return /runbook|list of recent losses|the group's page|"Unused offsets"/.test(plain.textContent);
+	return !sentence.querySelector("a") && /runbook|list of recent losses|the group's page|"Unused offsets"/.test(sentence.textContent);
 }).map((sentence) => sentence.textContent)`
 
 // followText follows the first visible link in an element that has some words.
@@ -51,7 +49,7 @@ func TestWhatACardRefersToIsALink(t *testing.T) {
 		{"group=flink", "the runbook", "Fix"},
 		{"group=flink", "RecordsLost", "KafkaRetentionRecordsLost"},
 		{"group=flink", "the group's page", "Group flink"},
-		{"group=mailer&q=nothing", "the list of recent losses", "Recent losses"},
+		{"group=mailer&q=nothing", "See the losses", "Recent losses"},
 	} {
 		b.open(s.url + "/?" + c.query)
 		if b.followText("#next", c.words) && !strings.Contains(eval[string](b, visibleTextJS), c.heading) {
@@ -71,7 +69,7 @@ func TestTopicsSpeaksOfItsOwnForm(t *testing.T) {
 	b, s := openTab(t), serve(t, shop(), 1)
 	b.open(s.url + "/topics")
 	notes := b.texts("#fits > p")
-	if want := "Note: the readers were watched for less than a minute, so their usual lag is unknown."; !slices.Contains(notes, want) {
+	if want := "Note: the readers were watched for less than a minute, so their usual lag is unknown: ask an exporter that has run for longer, on its status page or with --from."; !slices.Contains(notes, want) {
 		t.Errorf("got %q, want %q", notes, want)
 	}
 	b.saveLooks("topics-young")

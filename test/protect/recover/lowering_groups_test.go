@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// member returns a member of the other group, which starts at the earliest offset and commits only when it is told to.
+// member returns a member of the other group, which starts at the earliest offset and commits only on request.
 func (s *quietScene) member(topic string, options ...kgo.Opt) *kgo.Client {
 	return s.kafka.Client(append(options, kgo.ConsumerGroup(s.other), kgo.ConsumeTopics(topic), kgo.DisableAutoCommit(),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.Balancers(kgo.RangeBalancer()), kgo.RebalanceTimeout(patience))...)

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/policy"
@@ -484,8 +485,8 @@ func (c *checker) checkPage(p *process, g *sim.Consumer) {
 			undated := f.Position.HasExpired() && !f.IfStopped.At.IsKnown()
 			complete = complete && !f.Quality.Incomplete && !undated
 		}
-		if knows && complete && got.Risk == verdict.Retention && got.Deadline != model.Known(model.Forever) && !strings.Contains(wording.Message(got.Decision, wording.NoLogin), "protected until") {
-			c.w.Logf("%s says of %s: %s", p.name, g.Group, wording.Message(got.Decision, wording.NoLogin))
+		if knows && complete && got.Risk == verdict.Retention && got.Deadline != model.Known(model.Forever) && !strings.Contains(wording.Message(got.Decision, shell.NoLogin), "protected until") {
+			c.w.Logf("%s says of %s: %s", p.name, g.Group, wording.Message(got.Decision, shell.NoLogin))
 			c.fail(8, "the page for %s does not say until when it is protected", g.Group)
 		}
 	case p.step.disturbed:

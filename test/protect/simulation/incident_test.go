@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/test/helpers/sim"
@@ -170,7 +171,7 @@ func (s *incident) messageChanges(g *sim.Consumer, from, to model.Millis) (n int
 	for _, t := range s.shown {
 		var text string
 		if v := t.of(g); v.Decision != nil {
-			text = wording.Message(v.Decision, wording.NoLogin)
+			text = wording.Message(v.Decision, shell.NoLogin)
 		}
 		for _, p := range t.status.Problems {
 			text += " | " + p.Message

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/test/helpers/sim"
@@ -261,7 +262,7 @@ func TestOffsetsExpire(t *testing.T) {
 			s.expect(start <= s.billing.Offsets[0], "the log starts at %d, after %d", start, s.billing.Offsets[0])
 			s.expect(s.always(135*second, never, func(t shown) bool {
 				hasCommand := func(p protect.Problem) bool {
-					return p.Critical && strings.Contains(p.Command, fmt.Sprint(s.billing.Offsets[0]))
+					return p.Critical && strings.Contains(p.Restore.Steps().Commands("\n").String(), fmt.Sprint(s.billing.Offsets[0]))
 				}
 				if slices.ContainsFunc(t.status.Problems, hasCommand) {
 					return true
@@ -269,7 +270,7 @@ func TestOffsetsExpire(t *testing.T) {
 				plan, err := t.plan("billing")
 				restores := err == nil && len(plan.Offsets) == 1 && plan.Offsets[0].Target == s.billing.Offsets[0]
 				return restores && pages(s.billing)(t) &&
-					strings.Contains(wording.Message(t.of(s.billing).Decision, wording.NoLogin), "Do not start or restart it")
+					strings.Contains(wording.Message(t.of(s.billing).Decision, shell.NoLogin), "Do not start or restart it")
 			}), "no page leads to the offset")
 		})
 	}
