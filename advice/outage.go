@@ -20,6 +20,8 @@ type OutageQuestion struct {
 	Outage model.Millis
 	Factor float64 // Factor is that of Question.
 	Topics model.Selection
+	// ByReader asks for TopicFit.ByReader.
+	ByReader bool
 	// Poll is the latest one. Its report may be nil.
 	Poll *lowering.Poll
 	// Usage returns how a topic was written and read in the last weeks.
@@ -41,6 +43,8 @@ type OutagePlan struct {
 	// Unsure says why readers may be missing on any topic.
 	Unsure []string
 	Notes  []string
+	// MayLackReaders is set if some groups or partitions are not watched.
+	MayLackReaders bool
 	// OffsetsExpire is set if the committed offsets of some reader would expire in the outage.
 	OffsetsExpire bool
 }
@@ -52,15 +56,19 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *forecast.Report, no
 	}
 	out.Unsure = slices.Concat(anyLeftToOthers(s, q.Topics), visibility.Unlisted(s), visibility.IgnoredExternalOffsets(s), unreadableGroups(report))
 	seesAllGroups := len(out.Unsure)+len(s.GroupsUnwatched)+len(s.GroupsHidden) == 0
-	dirs := logDirsOf(s)
+	out.MayLackReaders = !seesAllGroups
+	dirs, isChosen := logDirsOf(s), q.Topics.Matcher()
 	var expiring []string
 	named := map[readers.Standing][]string{}
 	var watched model.Millis
 	for t := range topicsOf(s, report) {
-		var raises overrides
-		if q.Topics.Matches(t.name) {
+		raises := overrides{plannedAt: now}
+		if isChosen(t.name) {
 			sizing := sizing{OutageQuestion: q, topic: t, known: q.Usage(t.name), forecasts: q.Poll.AsItIs(t.name), seesAllGroups: seesAllGroups}
-			fit := sizing.fit(s)
+			fit := sizing.fit(s, now)
+			if q.ByReader {
+				fit.ByReader = sizing.byReader(report, fit.Keeps.IsKnown())
+			}
 			if fit.Fit == TooShort {
 				raises.changes = fit.Needs
 			}

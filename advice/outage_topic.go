@@ -43,10 +43,13 @@ type TopicFit struct {
 	Needs   []Change
 	// Disk is the size of all replicas, and DiskChange is what Needs would add to it.
 	Disk, DiskChange model.Maybe[model.Bytes]
+	DiskAt           model.Maybe[model.Instant] // DiskAt is when the oldest part of Disk was read.
 	Watched          model.Millis
 	LastWritten      model.Maybe[model.Instant]
 	// Limits has the values of Needs, by config name.
 	Limits map[string]int64
+	// ByReader is sorted by group.
+	ByReader []ReaderFit
 }
 
 const (
@@ -72,9 +75,9 @@ type sizing struct {
 	losesTombstones         bool
 }
 
-func (z *sizing) fit(s *model.Snapshot) TopicFit {
+func (z *sizing) fit(s *model.Snapshot, now model.Instant) TopicFit {
 	disk, _ := z.topic.need(s, overrides{})
-	out := TopicFit{Topic: z.topic.name, Disk: disk.Now, Watched: z.known.Watched, LastWritten: z.topic.lastWritten()}
+	out := TopicFit{Topic: z.topic.name, Disk: disk.Now, DiskAt: disk.ReadAt, Watched: z.known.Watched, LastWritten: z.topic.lastWritten()}
 	z.pairs = pairsOf(z.forecasts, needsOf(z.Poll, z.topic.name, z.forecasts))
 	z.known = z.known.WithGroups(z.pairs.groups)
 	z.readLags(&out)
@@ -85,7 +88,10 @@ func (z *sizing) fit(s *model.Snapshot) TopicFit {
 	keeps, rule := z.known.Survives(z.present, topicconfig.Limits{})
 	out.Keeps, out.Rule = model.Known(keeps), rule
 	if len(out.Readers) > 0 {
-		out.Survives = model.Known(z.survives())
+		settings, _ := z.topic.settings()
+		survives, _ := survivedOutage(z.known, z.present, settings, z.usual)
+		tombstonesLast, hasTombstones := settings.DeleteRetentionMs.Get()
+		out.Survives, z.losesTombstones = model.Known(survives), hasTombstones && tombstonesLast-z.usual.Age < z.Outage
 	}
 	z.judgement = z.known.Judge(z.present, readers.Outage(z.Outage))
 	var named topicconfig.Limits
@@ -98,8 +104,12 @@ func (z *sizing) fit(s *model.Snapshot) TopicFit {
 		}
 	}
 	if len(out.Needs) > 0 {
-		after, _ := z.topic.need(s, overrides{changes: out.Needs})
-		// A saving compares two steady sizes, because the present one falls with each deleted segment.
+		// A saving compares two steady sizes at the mean rate, because the present size falls with each deleted segment.
+		assumed := overrides{changes: out.Needs}
+		if out.Fit == TooShort {
+			assumed.plannedAt = now
+		}
+		after, _ := z.topic.need(s, assumed)
 		change := after.OnDisk - disk.OnDisk
 		if out.Fit == TooShort {
 			change = max(0, after.OnDisk-disk.Now.Or(0))
@@ -123,9 +133,7 @@ func (z *sizing) readLags(out *TopicFit) {
 			z.usual = z.usual.Longest(r.Usual())
 		}
 		z.largest, z.backlog = z.largest.Longest(r.Largest()), z.backlog.Longest(r.Backlog)
-		if r.Replay.Largest > r.Time.Largest {
-			r.Time.Largest, r.Time.At = r.Replay.Largest, r.Replay.At
-		}
+		r.Time.Largest, r.Time.At = r.Peak()
 		if r.Time.Largest > out.Largest.Time.Largest {
 			out.Largest = r
 		}
@@ -152,18 +160,6 @@ func (z *sizing) readPartitions() (unknown string) {
 		z.known.Rate = max(z.known.Rate, p.ByteRate.Or(0))
 	}
 	return ""
-}
-
-// survives returns the outage after which a reader with its usual lag misses records or tombstones.
-func (z *sizing) survives() model.Millis {
-	records, _ := z.known.Survives(z.present, z.usual)
-	settings, _ := z.topic.settings()
-	if !settings.DeleteRetentionMs.IsKnown() {
-		return records
-	}
-	tombstones := max(0, settings.DeleteRetentionMs.Or(0)-z.usual.Age)
-	z.losesTombstones = tombstones < z.Outage
-	return min(records, tombstones)
 }
 
 // named returns limits that cover the outage on top of Factor times the usual lag, and are no lower than least. They also keep
@@ -271,17 +267,6 @@ func (z *sizing) whyNoSaving(lower topicconfig.Limits) string {
 		return clauses[0]
 	}
 	return ""
-}
-
-// groupsThatExpire returns the readers whose committed offsets do not last for their period and the outage.
-func (z *sizing) groupsThatExpire(report *forecast.Report) (groups []string) {
-	for _, r := range z.known.Readers {
-		lasts, pause := report.Groups[r.Group].OffsetsRetention, r.Time.Usual-z.known.Delay
-		if r.Standing.IsExpected() && lasts > 0 && pause+z.Outage > lasts {
-			groups = append(groups, r.Group)
-		}
-	}
-	return groups
 }
 
 // lastWritten returns when a poll last saw a record arrive.

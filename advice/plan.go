@@ -45,7 +45,8 @@ type TopicNeed struct {
 	OnDisk     model.Bytes // all partitions, all replicas
 	// Incomplete is set if a partition's need is unknown or unlimited. It counts with its present size, if that is known.
 	Incomplete bool
-	Now        model.Maybe[model.Bytes] // the present size of all partitions and replicas
+	Now        model.Maybe[model.Bytes]   // the present size of all partitions and replicas
+	ReadAt     model.Maybe[model.Instant] // when the oldest of those sizes was read
 }
 
 // PartitionNeed is the steady-state disk usage of one partition.
@@ -58,6 +59,8 @@ type PartitionNeed struct {
 	disks.Steady
 	Unlimited   bool // no limit applies
 	RateUnknown bool // Rate is 0 for lack of a measurement
+	// MeanRate and DayRate are the measured rates, of which Rate is the higher unless it was given.
+	MeanRate, DayRate model.Maybe[float64]
 	// Surge is the present traffic, if that is far above the usual rate. Rate is the mean of a longer time.
 	Surge model.Maybe[logs.Surge]
 }
@@ -70,12 +73,13 @@ func Plan(s *model.Snapshot, report *forecast.Report, topics model.Selection, ra
 	if s == nil || report == nil {
 		return out
 	}
-	assumed, dirs := overrides{topics, rate, changes}, logDirsOf(s)
+	assumed, dirs, isChosen := overrides{rate, changes, now}, logDirsOf(s), topics.Matcher()
 	for t := range topicsOf(s, report) {
-		dirs.add(s, t, assumed)
-		if !topics.Matches(t.name) {
+		if !isChosen(t.name) {
+			dirs.add(s, t, overrides{plannedAt: now})
 			continue
 		}
+		dirs.add(s, t, assumed)
 		need, unsure := t.need(s, assumed)
 		out.Topics, out.Unsure = append(out.Topics, need), append(out.Unsure, unsure...)
 		out.Cluster = model.Sum(out.Cluster, need.OnDisk)
@@ -125,10 +129,10 @@ func unreadDirs(s *model.Snapshot, topics model.Selection) (out []string) {
 			why[p.Broker] = p.Cause
 		}
 	}
-	hosts := map[model.BrokerID]bool{}
+	hosts, isChosen := map[model.BrokerID]bool{}, topics.Matcher()
 	for key, p := range s.Partitions.All {
 		for _, id := range p.Replicas {
-			hosts[id] = hosts[id] || topics.Matches(key.Topic)
+			hosts[id] = hosts[id] || isChosen(key.Topic)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(why)) {
@@ -155,6 +159,9 @@ func (t *topic) need(s *model.Snapshot, assumed overrides) (need TopicNeed, unsu
 		}
 		now += one.Now.Or(0) * model.Bytes(one.Replicas)
 		sized = sized && one.Now.IsKnown()
+		if at, read := p.Size.At(); read {
+			need.ReadAt = model.Known(min(at, need.ReadAt.Or(at)))
+		}
 		if caveat == "" || one.Now.IsKnown() {
 			need.Partitions = append(need.Partitions, one)
 			for range one.Replicas {
@@ -176,11 +183,14 @@ func PartitionCaveat(topic string, partition int32, caveat string) string {
 
 // need returns the partition's steady state, or else its present size and the reason.
 func (p *partition) need(s *model.Snapshot, assumed overrides) (need PartitionNeed, caveat string) {
-	set, seen := assumed.apply(p.Key.Topic, p.settings, p.ByteRate)
+	set, seen := assumed.apply(p, p.settings)
 	size, sized := p.Size.Get()
 	need = PartitionNeed{
 		Key: p.Key, Rate: seen.Or(0), RateUnknown: !seen.IsKnown(), Now: model.MaybeOf(size.Bytes, sized), Replicas: max(1, len(p.Replicas)),
 		Least: size.Bytes, Mean: size.Bytes, Most: size.Bytes, OnDisk: size.Bytes, Surge: p.Surge,
+	}
+	if !assumed.rate.IsKnown() {
+		need.MeanRate, need.DayRate = p.ByteRate, p.DayRate
 	}
 	log := disks.Log{Settings: set, Rate: model.Known(need.Rate), CheckInterval: s.Brokers[p.Leader].CheckInterval(set.Policy)}
 	steady, bounded := log.Steady()

@@ -23,23 +23,36 @@ type Volume struct {
 	Read model.Instant
 }
 
-// overrides holds a plan's assumed rate and config changes for one topic, or for all if topic is
-// "".
+// overrides holds what a plan assumes for one topic. The zero value has its present config and its mean rate.
 type overrides struct {
-	topics  model.Selection
 	rate    model.Maybe[float64]
 	changes []Change
+	// plannedAt, if set, asks for the rate that [partition.plannedRate] gives for that time.
+	plannedAt model.Instant
 }
 
 // apply returns the config and the rate to plan with.
-func (o overrides) apply(topic string, s model.Settings, rate model.Maybe[float64]) (model.Settings, model.Maybe[float64]) {
-	if !o.topics.Matches(topic) {
-		return s, rate
+func (o overrides) apply(p *partition, s model.Settings) (model.Settings, model.Maybe[float64]) {
+	rate := p.ByteRate
+	if o.plannedAt != 0 {
+		rate = p.plannedRate(o.plannedAt)
 	}
-	if o.rate.IsKnown() {
-		rate = o.rate
+	return applyChanges(s, o.changes), cmp.Or(o.rate, rate)
+}
+
+// idleWeek is the time without a record after which a log is not expected to grow.
+const idleWeek = model.Millis(7 * 24 * 3_600_000)
+
+// plannedRate returns the higher of the mean rate and that of the last day, so that neither a night nor a quiet past hides growth.
+func (p *partition) plannedRate(now model.Instant) model.Maybe[float64] {
+	lastWritten := cmp.Or(p.Rose, p.Newest).Or(now)
+	if now.Sub(lastWritten) > idleWeek && p.DayRate.Or(0) == 0 {
+		return model.Known(0.0)
 	}
-	return applyChanges(s, o.changes), rate
+	if p.DayRate.Or(0) > p.ByteRate.Or(0) {
+		return p.DayRate
+	}
+	return p.ByteRate
 }
 
 // logDirs collects the growing logs of each broker's log dirs, one topic at a time.
@@ -91,7 +104,7 @@ func (dirs logDirs) addLedElsewhere(s *model.Snapshot, t *topic, assumed overrid
 		for _, own := range dirs {
 			for _, dir := range own {
 				if size, hosted := dir.Replicas[key]; hosted && dir.known {
-					rate := cmp.Or(t.rateForSize(size), rateOnDisk(s, key))
+					rate := cmp.Or(t.rateForSize(size, assumed), rateOnDisk(s, key))
 					p := partition{Key: key, Leader: s.Beside.Or(0), ByteRate: rate}
 					dir.known = dir.add(t, &p, size, assumed)
 				}
@@ -101,10 +114,11 @@ func (dirs logDirs) addLedElsewhere(s *model.Snapshot, t *topic, assumed overrid
 }
 
 // rateForSize estimates the bytes per second of a partition from those of the watched ones, in proportion to its size.
-func (t *topic) rateForSize(size model.Bytes) model.Maybe[float64] {
+func (t *topic) rateForSize(size model.Bytes, assumed overrides) model.Maybe[float64] {
 	var rates, sizes float64
 	for _, p := range t.partitions {
-		rate, hasRate := p.ByteRate.Get()
+		_, planned := assumed.apply(p, model.Settings{})
+		rate, hasRate := planned.Get()
 		if read, hasSize := p.Size.Get(); hasRate && hasSize {
 			rates += rate
 			sizes += float64(read.Bytes)
@@ -144,7 +158,7 @@ func (d *logDir) add(t *topic, p *partition, size model.Bytes, assumed overrides
 	if !known || set.Nominal {
 		return false
 	}
-	set, seen := assumed.apply(t.name, set, p.ByteRate)
+	set, seen := assumed.apply(p, set)
 	rate, known := seen.Get()
 	if known && rate > 0 {
 		room := math.Inf(1)

@@ -52,6 +52,7 @@ type Outcome struct {
 	// lie beyond WhatIfHorizon, or the consumption rate is unknown and the lag is within the limits.
 	Pending  []Loss
 	Smallest Smallest
+	Survival Survival
 	Unsure   []string // missing information; unless empty, Safe is not reliable
 	// Empties is set if the changes delete every record at the next retention check, or keep new ones
 	// for less than a second.
@@ -205,7 +206,7 @@ func WhatIf(q Question, logs []forecast.Log, now model.Instant) Outcome {
 	slices.SortFunc(out.Losing, func(a, b Loss) int {
 		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Key.Partition, b.Key.Partition))
 	})
-	out.Smallest = q.smallest(question, changed)
+	out.Smallest, out.Survival = q.smallest(question, changed), survivalOf(topic, changed)
 	out.Notes = append(out.Notes, q.assumptions(changed, out.Safe)...)
 	return out
 }

@@ -65,6 +65,8 @@ func answer(ctx context.Context, s *settings, env login.Lookup, stdout, stderr i
 		run = runRecover
 	case rollbackCommand:
 		run = runRollback
+	case reportCommand:
+		run = runReport
 	case doctorCommand:
 		run = runDoctor
 	case statusCommand:
@@ -87,5 +89,5 @@ func (o closableOutput) Write(p []byte) (int, error) {
 
 // givesVerdict reports whether word ends the name of a command whose exit code is a verdict.
 func givesVerdict(word string) bool {
-	return isQuery(word) || takesGroup(word) || word == doctorCommand || slices.Contains([]string{statusCommand, releaseCommand}, protectCommand+" "+word)
+	return isQuery(word) || takesGroup(word) || word == doctorCommand || word == reportCommand || slices.Contains([]string{statusCommand, releaseCommand}, protectCommand+" "+word)
 }

@@ -147,7 +147,7 @@ func TestBadFlags(t *testing.T) {
 		want string
 	}{
 		"unknown":          {[]string{"--kafka.broker=a:1"}, "unknown flag --kafka.broker; did you mean --kafka.brokers?"},
-		"argument":         {[]string{"orders"}, `unknown command "orders"; want one of serve, check, whatif, plan, recover, rollback, doctor, protect, protect status, protect release, rules, supervise, or --flag=value`},
+		"argument":         {[]string{"orders"}, `unknown command "orders"; want one of serve, check, whatif, plan, report, recover, rollback, doctor, protect, protect status, protect release, rules, supervise, or --flag=value`},
 		"duration":         {[]string{"--poll.interval=1"}, `poll.interval: "1" has no unit; want a duration such as 1s (units: ms, s, m, h, d, w)`},
 		"interval of zero": {[]string{"--kafka.brokers=a:1", "--poll.interval=0s"}, "poll.interval: must be at least 100ms (got 0s)"},
 		"pattern":          {[]string{"--group.exclude=("}, `group.exclude: "(" is malformed (missing closing )); want a regular expression such as ^orders-.* or .*\.dlq`},

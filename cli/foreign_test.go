@@ -47,7 +47,7 @@ func TestSeveralWrongFlagsAreNamedAtOnce(t *testing.T) {
 	for line, want := range map[string]int{
 		"--sasl.enabled --tls.enabled check --pol.interval=1s": 3,
 		"--sasl.password --hush --tls.enabled":                 2,
-		"check --topic=orders --factor=2":                      2,
+		"check --set=a=b --factor=2":                           2,
 	} {
 		if _, _, stderr := runCLI(t, strings.Fields(line)...); strings.Count(stderr, "\n") != want || leakedWords.MatchString(stderr) {
 			t.Errorf("%s: want %d lines:\n%s", line, want, stderr)

@@ -14,6 +14,7 @@ var examples = map[string][]string{
 	checkCommand:     {"check --kafka.brokers=localhost:9092", "check --from=http://localhost:10059 --within=3d --detail"},
 	whatIfCommand:    {"whatif --kafka.brokers=localhost:9092 --topic=orders --set=retention.ms=1d"},
 	planCommand:      {"plan --from=http://localhost:10059 --topic=orders --set=retention.ms=14d"},
+	reportCommand:    {"report --from=http://localhost:10059 --owner=payments"},
 	recoverCommand:   {"recover billing --from=http://localhost:10059 --kafka.brokers=localhost:9092 --execute", "recover billing --from=http://localhost:10059"},
 	rollbackCommand:  {"rollback billing --from=http://localhost:10059 --kafka.brokers=localhost:9092 --execute", "rollback --from=http://localhost:10059"},
 	rulesCommand:     {"rules", "rules --format=kubernetes"},
@@ -73,7 +74,7 @@ var flagHeadings = []struct {
 	{"Alerts", []string{"alerts.*"}},
 	{"What to watch", []string{"topic.*", "group.*", "cluster.group", "log.dirs*"}},
 	{"Polls and forecasts", []string{"poll.*", "offsets.*", "clock.*", "assume.*"}},
-	{"Metrics and web server", []string{"metrics.*", "web.*"}},
+	{"Metrics and web server", []string{"metrics.*", "web.*", "cluster.name"}},
 	{"TLS and SASL for Kafka", []string{"kafka.*"}},
 	{"Other flags", []string{"log.*", "*"}},
 }

@@ -119,7 +119,7 @@ func TestRefusedArguments(t *testing.T) {
 		"--sasl.password=hush":                  login.PasswordVariable,
 		"--kafka.brokers=me:hush@a:1":           "kafka.brokers: ",
 		"check http://me:hush@a":                "unexpected argument",
-		"check --topic=orders":                  "not of check; did you mean --topic.include",
+		"doctor --topic=orders":                 "not of doctor; did you mean --topic.include",
 		"--poll.interval":                       "poll.interval: the value is missing",
 		"--poll.interval=1s --poll.interval=2s": "poll.interval: given twice",
 		"--no-topic.internal=false":             "write --topic.internal=false",

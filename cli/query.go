@@ -2,8 +2,10 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/alecthomas/kingpin/v2"
@@ -14,6 +16,7 @@ import (
 	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/query/selector"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -25,13 +28,15 @@ const (
 	planCommand   = "plan"
 )
 
-// querySettings holds the flags of check, whatif and plan.
+// querySettings holds the flags of check, whatif, plan and report.
 type querySettings struct {
 	from       string // URL of a running exporter
 	output     string // table or json
 	detail     bool
 	within     time.Duration
 	outage     time.Duration
+	since      time.Duration
+	only       selector.Selector // as it was typed
 	topic      string
 	set        []string
 	fromFile   string
@@ -48,18 +53,21 @@ func (c *commandLine) subcommands() {
 	check := c.app.Command(checkCommand, "Show the verdict on each group at risk, and the findings that change how retention behaves. The topic and group filters apply, also with --from. Exits with 0 if nothing is at risk, 1 if something is, and 2 on an error or an unknown result.")
 	check.Flag("within", "Count as a risk a loss within this time: by retention, or by the expiry of a stopped group's offsets. Without this flag, a loss within 24h counts, and so does any critical verdict.").SetValue(parseInto(&q.within, input.NonNegativeDuration))
 
+	q.selectorFlags(check)
+
 	whatIf := c.app.Command(whatIfCommand, "Show what a topic config change would delete, and which groups would lose records at the next retention check, later or through compaction. Changes nothing. Exits with 0 if no group would, 1 if one would, and 2 on an error or an unknown result.")
 	whatIf.Flag("topic", "Topic whose config would change.").StringVar(&q.topic)
 	whatIf.Flag("set", "Proposed topic config, such as retention.ms=7d,retention.bytes=10GiB. Repeatable.").StringsVar(&q.set)
 	whatIf.Flag("from-file", "YAML file with Strimzi KafkaTopic resources, or that maps topics to proposed configs. Replaces --topic and --set.").StringVar(&q.fromFile)
 	whatIf.Flag("factor", "Safety factor: the smallest safe retention is this multiple of the largest lag.").Default("2").SetValue(parseInto(&q.factor, input.Factor))
+	whatIf.Flag("outage", "Also exit with 1 if the readers would not survive an outage of this length after the change, such as 1d.").SetValue(parseInto(&q.outage, input.Outage))
 	q.acceptLossFlag(whatIf)
 
 	plan := c.app.Command(planCommand, "Estimate the steady-state disk usage of topics or, with --outage, the retention that they need if their readers stop. Exits with 0 if all is well, 1 if a volume fills up before --within has passed or a retention is too short for --outage, and 2 on an error or an unknown result.")
 	plan.Flag("within", "Count a volume that fills up within this time as a risk.").Default("90d").SetValue(parseInto(&q.within, input.PositiveDuration))
 	plan.Flag("outage", "Show instead the retention that each topic needs if its readers stop for this long, such as 3d. Exits with 1 if a topic is too short.").SetValue(parseInto(&q.outage, input.Outage))
-	plan.Flag("topic", "Topic to plan for. Defaults to all watched topics.").StringVar(&q.topic)
-	plan.Flag("rate", "Write rate per partition, in bytes per second, such as 10MB. Defaults to the measured rate.").SetValue(parseInto(&q.rate, input.Rate))
+	q.selectorFlags(plan)
+	plan.Flag("rate", "Write rate per partition, in bytes per second, such as 10MB. Defaults to the higher of the mean rate and that of the last day.").SetValue(parseInto(&q.rate, input.Rate))
 	plan.Flag("set", "Topic config to assume, such as retention.ms=7d,retention.bytes=10GiB. Repeatable.").StringsVar(&q.set)
 
 	for _, cmd := range []*kingpin.CmdClause{check, whatIf, plan} {
@@ -67,6 +75,22 @@ func (c *commandLine) subcommands() {
 		cmd.Flag("detail", "List every topic, partition and finding in the table, with exact times and sizes.").BoolVar(&q.detail)
 		cmd.Flag("output", "Output format: table or json.").Default("table").SetValue(oneOf(textInto(&q.output), "table", "json"))
 	}
+}
+
+// selectorFlags defines the flags that mean the same as the parameters of the status page.
+func (q *querySettings) selectorFlags(cmd *kingpin.CmdClause) {
+	cmd.Flag("owner", "Only the groups and topics to which the overrides give this owner. Repeatable.").StringsVar((*[]string)(&q.only.Owners))
+	cmd.Flag("group", "Only this group, and the topics that it reads. Repeatable.").StringsVar((*[]string)(&q.only.Groups))
+	cmd.Flag("topic", "Only this topic. Repeatable.").StringsVar((*[]string)(&q.only.Topics))
+	cmd.Flag("q", "Only the groups and topics whose names have all these words. Repeatable.").PlaceHolder("WORDS").StringsVar((*[]string)(&q.only.Searches))
+}
+
+// selector refuses an empty owner, as from a variable that is not set, because it would select every team's groups.
+func (q querySettings) selector() (selector.Selector, error) {
+	if slices.Contains(q.only.Owners, "") {
+		return selector.Selector{}, errors.New("owner: the name is empty")
+	}
+	return selector.Parse(q.only.Values()), nil
 }
 
 // acceptLossFlag defines --accept-loss, for whatif and rollback.
@@ -84,8 +108,8 @@ type backend interface {
 	Check(ctx context.Context, within time.Duration) (answers.Check, error)
 	CheckJSON(ctx context.Context, within time.Duration) (exit int, write func(io.Writer) error, err error)
 	WhatIf(ctx context.Context, trials []command.Trial, factor float64) (answers.WhatIf, error)
-	Plan(ctx context.Context, topic string, rate float64, settings []string, within time.Duration) (answers.Plan, error)
-	PlanOutage(ctx context.Context, topic string, outage, within time.Duration) (answers.OutagePlan, error)
+	Plan(ctx context.Context, rate float64, settings []string, within time.Duration) (answers.Plan, error)
+	PlanOutage(ctx context.Context, outage, within time.Duration) (answers.OutagePlan, error)
 }
 
 // runQuery runs check, whatif or plan, prints the result and returns its exit code.
@@ -119,16 +143,17 @@ func (s *settings) evaluate(ctx context.Context, env login.Lookup, trials []comm
 		return q.check(ctx, b)
 	case whatIfCommand:
 		out, err := b.WhatIf(ctx, trials, q.factor)
+		out = out.Surviving(model.MillisOf(q.outage))
 		if q.fromFile != "" { // The file describes what the cluster should have, whereas a missing --topic is a mistake.
 			out = out.AllowingNewTopics()
 		}
 		return q.printer(out), out.Exit, err
 	default:
 		if q.outage > 0 {
-			out, err := b.PlanOutage(ctx, q.topic, q.outage, q.within)
+			out, err := b.PlanOutage(ctx, q.outage, q.within)
 			return q.printer(out), out.Exit, err
 		}
-		out, err := b.Plan(ctx, q.topic, q.rate, q.set, q.within)
+		out, err := b.Plan(ctx, q.rate, q.set, q.within)
 		return q.printer(out), out.Exit, err
 	}
 }
@@ -149,16 +174,20 @@ func (q querySettings) check(ctx context.Context, b backend) (write func(io.Writ
 }
 
 func (s *settings) openBackend(ctx context.Context, env login.Lookup, trials []command.Trial) (b backend, done func(), err error) {
+	only, err := s.query.selector()
+	if err != nil {
+		return nil, nil, err
+	}
 	if s.query.from != "" {
 		running, err := command.Ask(s.query.from)
-		return running.Only(s.checkFilter()), func() {}, err
+		return running.Only(s.queryFilter(only)), func() {}, err
 	}
 	config, err := s.appConfig(env)
 	if err != nil {
 		return nil, nil, err
 	}
 	var alerts alertconfig.Settings
-	if s.command == checkCommand || s.query.outage > 0 {
+	if s.command == checkCommand || s.command == planCommand && (s.query.outage > 0 || len(only.Owners) > 0) {
 		if alerts, err = s.readAlerts(config); err != nil {
 			return nil, nil, err
 		}
@@ -172,6 +201,7 @@ func (s *settings) openBackend(ctx context.Context, env login.Lookup, trials []c
 		return nil, nil, err
 	}
 	cluster.SetAlerts(alerts)
+	cluster.Select(only)
 	return cluster, cluster.Close, nil
 }
 

@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/cli/command"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/query"
+	"kafka-retention-exporter/query/selector"
 )
 
 // prepareQuery validates a query's flags before any connection is made, and notes on stderr what it
@@ -37,7 +38,10 @@ func (s *settings) ignoredWithFrom() (notes []string) {
 	}
 	exporters := []string{"kafka.brokers", "command-config", "log.dirs", "clock.tolerance", "assume.apache-retention", "topic.internal"}
 	if s.command != checkCommand {
-		exporters = append(exporters, "topic.include", "topic.exclude", "group.include", "group.exclude", "group.name")
+		exporters = append(exporters, "group.include", "group.exclude", "group.name")
+	}
+	if s.command == whatIfCommand {
+		exporters = append(exporters, "topic.include", "topic.exclude")
 	}
 	var ignored []string
 	for _, name := range slices.Sorted(maps.Keys(s.origin)) {
@@ -54,12 +58,13 @@ func (s *settings) ignoredWithFrom() (notes []string) {
 	return notes
 }
 
-// checkFilter returns the filter of check --from. As in a poll, the group filters do not apply to external offsets.
-func (s *settings) checkFilter() query.Filter {
+// queryFilter returns the filter of check and plan with --from. As in a poll, the group filters do not apply to external offsets.
+func (s *settings) queryFilter(only selector.Selector) query.Filter {
 	f := query.Filter{
-		Topics:     query.Patterns{Include: s.topics.include, Exclude: s.topics.exclude},
-		Groups:     query.Patterns{Include: s.groups.include, Exclude: s.groups.exclude},
-		GroupNames: slices.Clone(s.groupNames),
+		Selector:      only,
+		TopicPatterns: query.Patterns{Include: s.topics.include, Exclude: s.topics.exclude},
+		GroupPatterns: query.Patterns{Include: s.groups.include, Exclude: s.groups.exclude},
+		GroupNames:    slices.Clone(s.groupNames),
 	}
 	for _, source := range s.positions {
 		if !f.Selects(source.Name, "") {
@@ -72,7 +77,7 @@ func (s *settings) checkFilter() query.Filter {
 func (s *settings) trials() (trials []command.Trial, notes []string, err error) {
 	q := s.query
 	switch {
-	case q.outage > 0 && (len(q.set) > 0 || q.rate != 0):
+	case s.command == planCommand && q.outage > 0 && (len(q.set) > 0 || q.rate != 0):
 		return nil, nil, query.ErrOutageWithAssumptions
 	case s.command == planCommand && q.from == "": // do not poll first; an exporter rejects at once
 		_, err = query.ParseChanges(q.set)

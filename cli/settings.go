@@ -52,6 +52,7 @@ type settings struct {
 	assumeApache                 bool
 	positions                    []positions.Source // in the configuration file only
 
+	clusterName   string
 	telemetryPath string
 	mount         app.Mount
 	urlTemplate   string // This is --web.external-url if it refers to a label.
@@ -71,7 +72,7 @@ func (s *settings) appConfig(env login.Lookup) (c exporter.Config, err error) {
 	if s.urlTemplate != "" {
 		return c, errors.New("web.external-url: only the command rules takes a template; give this exporter its own URL")
 	}
-	c.ExternalURL = s.mount.ExternalURL.String()
+	c.ClusterName, c.ExternalURL = s.clusterName, s.mount.ExternalURL.String()
 	if c.Cluster, err = s.clusterConfig(env); err != nil {
 		return c, err
 	}

@@ -16,6 +16,8 @@ import (
 type Config struct {
 	// Cluster sets the brokers, TLS, SASL and filters. Package collector/login builds SASL mechanisms.
 	Cluster collector.Config
+	// ClusterName names the cluster on the status page, in histories and in reports. It adds no label.
+	ClusterName string
 	// PollInterval is the time between the starts of two polls.
 	PollInterval time.Duration
 	// ClockTolerance is the largest clock skew between brokers. Floors (lower bounds on the loss time)

@@ -34,7 +34,7 @@ func TestTheAPIServesAHistory(t *testing.T) {
 		want("group=billing", http.StatusOK, `"entries":[]`)
 		wait(3 * time.Minute)
 		want("group=billing", http.StatusOK, `{"kind":"paged","at":{"time":"2000-01-01T00:02:00`, `"topics":1,"topic_names":["orders"],"alert":"LossPredicted"`)
-		want("group=billing&format=markdown", http.StatusOK, "## History of the consumer group `billing`\n", "- **2000-01-01 00:02:00 UTC** It paged: ")
+		want("group=billing&format=markdown", http.StatusOK, "## History of the consumer group `billing` on `c-1`\n", "- **2000-01-01 00:02:00 UTC** It paged: ")
 		want("group=other", http.StatusNotFound, "no history of the group 'other'")
 		want("", http.StatusBadRequest, "group is missing")
 		want("group=billing&format=html", http.StatusBadRequest, "format: must be json or markdown")

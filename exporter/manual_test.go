@@ -1,6 +1,7 @@
 package exporter_test
 
 import (
+	"html"
 	"net/http"
 	"net/url"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 func TestRunbooksAreServedAsHTML(t *testing.T) {
@@ -38,20 +40,22 @@ func TestRunbooksAreServedAsHTML(t *testing.T) {
 // TestLinksOfTheManualWorkBehindAProxy follows every link as a browser would below /proxy.
 func TestLinksOfTheManualWorkBehindAProxy(t *testing.T) {
 	r := exportertest.NewRig(t, time.Hour, time.Now, exportertest.HealthyCluster)
+	r.Start()
+	wait.Until(t, time.Minute, "the first poll", func() bool { return r.Get("/api/v1/report").Code == http.StatusOK })
 	links := regexp.MustCompile(`(?:href|src)="([^"]*)"`)
 	pages := map[string]string{}
 	var visit func(from string, at *url.URL)
 	visit = func(from string, at *url.URL) {
 		path, inside := strings.CutPrefix(at.Path, "/proxy")
 		if _, seen := pages[path]; !seen || !inside {
-			page := r.Get(path)
+			page := r.Get(path + "?" + at.RawQuery)
 			if !inside || page.Code != http.StatusOK {
 				t.Errorf("%s links to %s: status %d", from, at, page.Code)
 				return
 			}
 			pages[path] = page.Body.String()
 			for _, link := range links.FindAllStringSubmatch(pages[path], -1) {
-				if next, err := at.Parse(link[1]); err != nil {
+				if next, err := at.Parse(html.UnescapeString(link[1])); err != nil {
 					t.Error(err)
 				} else if next.Host == "" {
 					visit(path, next)

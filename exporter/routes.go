@@ -29,7 +29,8 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 		return nil, fmt.Errorf("check telemetry path: %w", err)
 	}
 	status := statuspage.New(statuspage.Config{
-		View: r.view, Now: r.now, Logs: r.logsWithoutReaders, Lags: r.lags, MetricsPath: telemetryPath, PollInterval: r.cfg.PollInterval,
+		View: r.view, Now: r.now, Logs: r.logsWithoutReaders, LogReader: r.logs, Lags: r.lags,
+		MetricsPath: telemetryPath, PollInterval: r.cfg.PollInterval,
 	})
 	encoder, err := metrics.NewEncoder(r.cfg.Metrics.options(), r.pollDuration, extra)
 	if err != nil {
@@ -64,12 +65,15 @@ func (r *Runtime) fixedRoutes(status *statuspage.Pages, pages limiter) *http.Ser
 		"/api/v1/check":        queries.limit(v1.ServeCheck),
 		"/api/v1/whatif":       queries.limit(v1.ServeWhatIf),
 		"/api/v1/plan":         queries.limit(v1.ServePlan),
+		"/api/v1/report":       queries.limit(v1.ServeReport),
 		"/api/v1/openapi.json": pages.limit(api.ServeOpenAPI),
 		KafkaExporterPath:      pages.limit(r.kafkaExporterHandler()),
 		"/{$}":                 pages.limit(status.ServeList),
 		"/group":               pages.limit(status.ServeGroup),
 		"/pair":                pages.limit(status.ServePair),
 		"/topics":              pages.limit(status.ServeTopics),
+		"/report":              queries.limit(status.ServeReport),
+		"/whatif":              queries.limit(status.ServeWhatIf),
 		"/status.css":          pages.limit(statuspage.ServeAsset),
 		"/status.js":           pages.limit(statuspage.ServeAsset),
 		"/status.svg":          pages.limit(statuspage.ServeAsset),

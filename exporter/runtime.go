@@ -86,7 +86,7 @@ func New(cfg Config, source Source, newPredictor func() engine.Predictor, clock 
 	r.logs = newLogReader(source, r.engine, r.now)
 	state := view.NewState(cfg.Metrics.MaxPairs)
 	state.Settings, state.OverridesFailing = alerts.Settings(), r.overridesFailing()
-	state.Info = view.Info{URL: cfg.address(), FilterHash: filterHash(cfg.Cluster)}
+	state.Info = view.Info{URL: cfg.address(), FilterHash: filterHash(cfg.Cluster), Name: cfg.ClusterName}
 	r.current.Store(state)
 	r.markProgress()
 	return r, nil

@@ -30,10 +30,11 @@ var (
 	kafkaLag = kafkaGauge("consumergroup_lag",
 		"High watermark minus the committed offset, or -1 without an offset.", "consumergroup", "topic", "partition")
 	kafkaCommittedSum = kafkaGauge("consumergroup_current_offset_sum",
-		"Sum of kafka_consumergroup_current_offset, including each -1.", "consumergroup", "topic")
+		"Sum of the committed offsets of the partitions that have one.", "consumergroup", "topic")
 	kafkaLagSum = kafkaGauge("consumergroup_lag_sum",
 		"Sum of the lags of the partitions that have a committed offset.", "consumergroup", "topic")
 	kafkaMembers = kafkaGauge("consumergroup_members", "Number of members of the group.", "consumergroup")
+	kafkaState   = kafkaGauge("consumergroup_state", "Constant 1, labeled with Kafka's name of the group's state.", "consumergroup", "state")
 )
 
 func kafkaGauge(name, help string, labels ...string) *family {
@@ -47,7 +48,7 @@ func kafkaPartitionGauge(name, help string) *family {
 func kafkaExporterCatalog() catalog {
 	return catalog{add: addKafkaExporter, families: []*family{
 		kafkaBrokers, kafkaBrokerInfo, kafkaPartitions, kafkaEnd, kafkaLogStart, kafkaLeader, kafkaReplicas, kafkaInSync,
-		kafkaLeaderPreferred, kafkaUnderReplicated, kafkaCommitted, kafkaLag, kafkaCommittedSum, kafkaLagSum, kafkaMembers,
+		kafkaLeaderPreferred, kafkaUnderReplicated, kafkaCommitted, kafkaLag, kafkaCommittedSum, kafkaLagSum, kafkaMembers, kafkaState,
 	}}
 }
 
@@ -154,6 +155,9 @@ func addKafkaGroup(out sampleSet, v *view.View, g *model.Group, byTopic map[stri
 	if count, known := g.MemberCount().Get(); known {
 		out.add(kafkaMembers, float64(count), group)
 	}
+	if g.State != "" && g.Kind != model.KindExternal {
+		out.add(kafkaState, 1, out.with(group, "state", g.State))
+	}
 	for topic := range g.Offsets.Topics {
 		if partitions := byTopic[topic]; len(partitions) > 0 {
 			addKafkaOffsets(out, v, g, group, partitions)
@@ -182,7 +186,6 @@ func addKafkaOffsets(out sampleSet, v *view.View, g *model.Group, group labelSet
 		if !hasOffset {
 			out.add(kafkaCommitted, noOffset, labels)
 			out.add(kafkaLag, noOffset, labels)
-			committedSum += noOffset
 			continue
 		}
 		committed, isFresh := v.CommittedOffset(g, read)

@@ -82,12 +82,13 @@ kafka_brokers 2
 kafka_consumergroup_current_offset{consumergroup="billing",partition="0",topic="orders"} 60
 kafka_consumergroup_current_offset{consumergroup="billing",partition="1",topic="orders"} 4
 kafka_consumergroup_current_offset{consumergroup="billing",partition="2",topic="orders"} -1
-kafka_consumergroup_current_offset_sum{consumergroup="billing",topic="orders"} 63
+kafka_consumergroup_current_offset_sum{consumergroup="billing",topic="orders"} 64
 kafka_consumergroup_lag{consumergroup="billing",partition="0",topic="orders"} 40
 kafka_consumergroup_lag{consumergroup="billing",partition="1",topic="orders"} 96
 kafka_consumergroup_lag{consumergroup="billing",partition="2",topic="orders"} -1
 kafka_consumergroup_lag_sum{consumergroup="billing",topic="orders"} 136
 kafka_consumergroup_members{consumergroup="billing"} 2
+kafka_consumergroup_state{consumergroup="billing",state="Stable"} 1
 kafka_topic_partition_current_offset{partition="0",topic="orders"} 100
 kafka_topic_partition_current_offset{partition="1",topic="orders"} 100
 kafka_topic_partition_current_offset{partition="2",topic="orders"} 100
@@ -191,7 +192,7 @@ func TestKafkaExporterLeavesOutWhatIsUnknown(t *testing.T) {
 			"a partition has no leader", func(s *model.Snapshot) {
 				editPartition(s, 0, func(p *model.Partition) { p.LeaderKnown, p.End = false, model.ReadAt(model.Offset(100), s.At-longAgo) })
 			},
-			[]string{lag1 + " 96", offsetSum + " 63", `kafka_topic_partition_leader_is_preferred{partition="0",topic="orders"} 0`},
+			[]string{lag1 + " 96", offsetSum + " 64", `kafka_topic_partition_leader_is_preferred{partition="0",topic="orders"} 0`},
 			[]string{lag0, "kafka_consumergroup_lag_sum", `kafka_topic_partition_leader{partition="0"`, `kafka_topic_partition_current_offset{partition="0"`},
 		},
 		{

@@ -21,6 +21,9 @@ var (
 	groupCatchUp = gauge("group_catch_up_seconds",
 		"Time until the group has read its backlog at its recent rates, as in its messages. Absent unless it clearly gains on it.",
 		"consumergroup", "topic")
+	groupLastProgress = gauge("group_last_progress_timestamp_seconds",
+		"When the group last advanced or had nothing to read, on the partition that has waited longest. If no poll saw that, it is when the exporter first saw the group. Absent unless it has stopped or stalled with unread records.",
+		"consumergroup", "topic")
 	memberLag = gauge("group_member_lag_records",
 		"Unread offsets on the partitions of a member. Members with the same host and client ID are summed. An assignment can be five minutes old. Absent unless all those partitions have a known lag. The summary has it only with an alert about the group and topic.",
 		"consumergroup", "topic", "member_host", "client_id")
@@ -40,7 +43,7 @@ var (
 )
 
 func lagFamilies() []*family {
-	return []*family{groupLagSeconds, groupCatchUp, memberLag, groupReadRate, topicWriteRate, groupInfo, verdictInfo, verdictRiskAt, groupPriority}
+	return []*family{groupLagSeconds, groupCatchUp, groupLastProgress, memberLag, groupReadRate, topicWriteRate, groupInfo, verdictInfo, verdictRiskAt, groupPriority}
 }
 
 // addStanding adds the lag, the owner and the risk of one verdict.
@@ -52,6 +55,7 @@ func addStanding(out sampleSet, v *view.View, one *verdict.Verdict) {
 	if lag.CatchUp > 0 {
 		out.add(groupCatchUp, lag.CatchUp.Duration().Seconds(), subject)
 	}
+	out.addTime(groupLastProgress, verdict.LastProgress(one, v.Pair, v.Report.At), subject)
 	if out.opts.Detail != Summary || one.Severity != "" { // Client IDs can change with every start.
 		addMemberLags(out, v, one, subject)
 	}

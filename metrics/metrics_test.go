@@ -62,8 +62,8 @@ func TestPedanticRegistryAndLint(t *testing.T) {
 		}
 		// The varied cluster produces every family except build_info, which the binary registers,
 		// group_single_offsets_at_risk, which only the summary has, group_info, which needs overrides, the nine of protect,
-		// and the three that need members, a group that catches up or a shard.
-		if want := len(metrics.Families()) - 3 - 9 - 3; len(families) != want {
+		// and the four that need members, a shard, or a group that catches up or has stopped.
+		if want := len(metrics.Families()) - 3 - 9 - 4; len(families) != want {
 			t.Errorf("%d families served, %d declared", len(families), want)
 		}
 	})

@@ -34,6 +34,7 @@ func TestContractNamesAreServed(t *testing.T) {
 		"kafka_retention_group_info", "kafka_retention_verdict_info", "kafka_retention_verdict_risk_timestamp_seconds",
 		"kafka_retention_group_catch_up_seconds", "kafka_retention_group_member_lag_records", "kafka_retention_topic_size_bytes",
 		"kafka_retention_group_priority", "kafka_retention_topics", "kafka_retention_shard", "kafka_retention_exporter_info",
+		"kafka_retention_group_last_progress_timestamp_seconds",
 	}
 	for _, name := range served {
 		if !slices.Contains(append(additional, contract...), name) && !strings.HasPrefix(name, "kafka_retention_replica_") && !strings.HasPrefix(name, "kafka_retention_protect_") {

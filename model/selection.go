@@ -24,3 +24,12 @@ func (s Selection) Matches(value string) bool { return len(s) == 0 || slices.Con
 func (s Selection) MatchesFunc(matches func(value string) bool) bool {
 	return len(s) == 0 || slices.ContainsFunc(s, matches)
 }
+
+// Matcher returns Matches for a selection that may have very many values.
+func (s Selection) Matcher() func(value string) bool {
+	set := make(map[string]bool, len(s))
+	for _, value := range s {
+		set[value] = true
+	}
+	return func(value string) bool { return len(s) == 0 || set[value] }
+}

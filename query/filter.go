@@ -10,41 +10,31 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/query/selector"
 )
 
-// Filter limits check or the forecasts to some of the groups and topics that an exporter watches. The zero value selects all.
+// Filter limits check, plan or the forecasts to some of the groups and topics that an exporter watches. The zero value selects all.
 type Filter struct {
-	Topics, Groups Patterns
-	// GroupNames are selected whatever Groups says.
+	TopicPatterns, GroupPatterns Patterns
+	// GroupNames are selected whatever GroupPatterns says.
 	GroupNames []string
 
-	// owned limits the selection to these groups and topics, unless it is nil. It also has each group with the topic "".
-	owned map[model.ReaderKey]bool
+	// Selector narrows that further. It takes effect in the filter that In returns.
+	selector.Selector
+
+	choice *selector.Choice // It is nil if Selector selects all.
 }
 
-// OwnedBy limits a filter to the groups and topics of the verdicts and losses that have one of the owners. Without owners, it
-// returns f. ownerOf returns the owner of a group on a topic.
-func OwnedBy(f Filter, owners []string, verdicts []verdict.Verdict, losses []*losses.Record, ownerOf func(group, topic string) string) Filter {
-	if len(owners) == 0 {
-		return f
-	}
-	f.owned = map[model.ReaderKey]bool{}
-	add := func(group, topic string) {
-		if slices.Contains(owners, ownerOf(group, topic)) {
-			f.owned[model.ReaderKey{Group: group, Topic: topic}] = true
-			f.owned[model.ReaderKey{Group: group, Topic: ""}] = true
-		}
-	}
-	for i := range verdicts {
-		add(verdicts[i].Group, verdicts[i].Topic)
-	}
-	for _, loss := range losses {
-		add(loss.Group, loss.Topic)
+// In returns the filter for one result.
+func (f Filter) In(r *engine.Result) Filter {
+	if !f.Selector.IsZero() {
+		f.choice = f.Selector.In(r)
 	}
 	return f
 }
@@ -58,31 +48,67 @@ func (p Patterns) selects(name string) bool {
 
 // IsZero reports whether nothing is set.
 func (f Filter) IsZero() bool {
-	return f.Topics == Patterns{} && f.Groups == Patterns{} && len(f.GroupNames) == 0 && f.owned == nil
+	return f.TopicPatterns == Patterns{} && f.GroupPatterns == Patterns{} && len(f.GroupNames) == 0 && f.Selector.IsZero()
 }
 
 // Selects reports whether f selects a group and a topic. An empty name is unknown, and may be any.
 func (f Filter) Selects(group, topic string) bool {
-	if f.owned != nil && group != "" && !f.owned[model.ReaderKey{Group: group, Topic: topic}] {
-		return false
+	switch {
+	case group != "" && topic != "":
+		return f.SelectsReader(group, topic)
+	case group != "":
+		return f.matchesGroup(group) && (f.choice == nil || f.choice.HasGroup(group))
 	}
-	return (group == "" || f.SelectsGroup(group)) && (topic == "" || f.Topics.selects(topic))
+	return topic == "" || f.TopicPatterns.selects(topic) && (f.choice == nil || f.choice.MayHaveTopic(topic))
 }
 
-// SelectsGroup reports whether f selects a group, whose name may be empty.
-func (f Filter) SelectsGroup(name string) bool {
-	return f.Groups.selects(name) || slices.Contains(f.GroupNames, name)
+// SelectsReader is Selects for a group whose name may be the empty one.
+func (f Filter) SelectsReader(group, topic string) bool {
+	if topic == "" {
+		return f.matchesGroup(group) && (f.choice == nil || f.choice.HasReaderOnAnyTopic(group, ""))
+	}
+	return f.matchesGroup(group) && f.TopicPatterns.selects(topic) && (f.choice == nil || f.choice.HasReader(group, topic))
 }
 
-// FilterParams are the query parameters of a filter. topic and group take a name, and the others are like the flags.
-// Each may be repeated.
+func (f Filter) matchesGroup(name string) bool {
+	name = view.LabelValue(name)
+	return f.GroupPatterns.selects(name) || slices.Contains(f.GroupNames, name)
+}
+
+// topics returns the selected topics of a result, and those that f names although it lacks them. That is nil if f selects all.
+// isEmpty is set if it selects none.
+func (f Filter) topics(r *engine.Result) (topics model.Selection, isEmpty bool) {
+	if f.Selector.IsZero() && f.TopicPatterns == (Patterns{}) || r.Snapshot == nil {
+		return f.Topics, false
+	}
+	f = f.In(r)
+	for _, name := range slices.Sorted(maps.Keys(r.Snapshot.Topics)) {
+		if f.Selects("", name) && r.Snapshot.Shard.Owns(name) {
+			topics = append(topics, name)
+		}
+	}
+	for _, name := range f.Topics {
+		if _, exists := r.Snapshot.Topics[name]; !exists || !r.Snapshot.Shard.Owns(name) {
+			topics = append(topics, name)
+		}
+	}
+	return topics, len(topics) == 0
+}
+
+// FilterParams are the query parameters of a filter. Each may be repeated.
 func FilterParams() []string {
-	return []string{"topic", "topic.include", "topic.exclude", "group", "group.include", "group.exclude", "group.name"}
+	return append(TopicFilterParams(), "group.include", "group.exclude", "group.name")
+}
+
+// TopicFilterParams are those of FilterParams that choose topics.
+func TopicFilterParams() []string {
+	return append(selector.Params(), "topic.include", "topic.exclude")
 }
 
 // Params returns the query parameters that ParseFilter reads as f.
 func (f Filter) Params() url.Values {
-	params := url.Values{"group.name": f.GroupNames}
+	params := f.Values()
+	params["group.name"] = f.GroupNames
 	for name, pattern := range f.patterns() {
 		if *pattern != nil {
 			params.Set(name, (*pattern).String())
@@ -93,8 +119,8 @@ func (f Filter) Params() url.Values {
 
 func (f *Filter) patterns() map[string]**regexp.Regexp {
 	return map[string]**regexp.Regexp{
-		"topic.include": &f.Topics.Include, "topic.exclude": &f.Topics.Exclude,
-		"group.include": &f.Groups.Include, "group.exclude": &f.Groups.Exclude,
+		"topic.include": &f.TopicPatterns.Include, "topic.exclude": &f.TopicPatterns.Exclude,
+		"group.include": &f.GroupPatterns.Include, "group.exclude": &f.GroupPatterns.Exclude,
 	}
 }
 
@@ -103,14 +129,23 @@ func ParseFilter(params url.Values) (f Filter, err error) {
 	values := func(name string) []string {
 		return slices.DeleteFunc(slices.Clone(params[name]), func(value string) bool { return value == "" })
 	}
-	f.GroupNames = values("group.name")
+	f.Selector, f.GroupNames = selector.Parse(params), values("group.name")
+	// An exact name adds to the patterns and to group.name, if there are any.
+	addingTo := map[string]*model.Selection{}
+	if len(values("topic.include")) > 0 {
+		addingTo["topic.include"] = &f.Topics
+	}
+	if len(values("group.include"))+len(f.GroupNames) > 0 {
+		addingTo["group.include"] = &f.Groups
+	}
 	patterns := f.patterns()
 	for _, name := range slices.Sorted(maps.Keys(patterns)) {
 		alternatives := values(name)
-		if kind, ok := strings.CutSuffix(name, ".include"); ok {
-			for _, exact := range values(kind) {
+		if names := addingTo[name]; names != nil {
+			for _, exact := range *names {
 				alternatives = append(alternatives, "^"+regexp.QuoteMeta(exact)+"$")
 			}
+			*names = nil
 		}
 		*patterns[name], err = anyOf(alternatives)
 		if err != nil {
@@ -144,7 +179,7 @@ func (f Filter) snapshot(s *model.Snapshot) *model.Snapshot {
 	out.Partitions = s.Partitions.Filter(func(key model.PartitionKey) bool { return f.Selects("", key.Topic) })
 	for name, g := range s.Groups {
 		if f.Selects(name, "") {
-			g.UnknownPartitions = keep(g.UnknownPartitions, func(key *model.PartitionKey) bool { return f.Selects("", key.Topic) })
+			g.UnknownPartitions = keep(g.UnknownPartitions, func(key *model.PartitionKey) bool { return f.SelectsReader(name, key.Topic) })
 			out.Groups[name] = g
 		}
 	}

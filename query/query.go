@@ -20,11 +20,16 @@ const (
 	NoHorizon time.Duration = -1
 	// DefaultFactor is the multiple of the largest lag that whatif considers safe.
 	DefaultFactor = 2.0
+	// DefaultOutage is the outage that the status page and the report ask about. It is a long weekend.
+	DefaultOutage = 3 * 24 * time.Hour
 )
+
+const noTopicMatches = "no topic matches the filters"
 
 // Check returns what is at risk within a horizon, among the groups and topics that the filter selects.
 // addsLogin is as in [answers.NewCheckStream]. On an extended topic, the report must have the forecasts of [verdict.Judged].
 func Check(r *engine.Result, now model.Instant, within time.Duration, filter Filter, addsLogin bool) answers.CheckStream {
+	filter = filter.In(r)
 	findings := filter.Findings(r.Findings)
 	horizon := within
 	if within == NoHorizon {
@@ -103,12 +108,15 @@ func WhatIf(ctx context.Context, r *engine.Result, now model.Instant, logs *LogR
 
 // Plan returns the disk space that logs need, and whether a volume fills up within a horizon.
 // It covers the selected topics. rate is in bytes per second; 0 means the measured rate.
-func Plan(r *engine.Result, now model.Instant, topics model.Selection, rate float64, changes []advice.Change, within time.Duration) answers.Plan {
+func Plan(r *engine.Result, now model.Instant, filter Filter, rate float64, changes []advice.Change, within time.Duration) answers.Plan {
 	var override model.Maybe[float64]
 	if rate != 0 {
 		override = model.Known(rate)
 	}
-	need := advice.Plan(r.Snapshot, r.Report, topics, override, changes, now)
+	need := advice.Need{Unsure: []string{noTopicMatches}}
+	if topics, isEmpty := filter.topics(r); !isEmpty {
+		need = advice.Plan(r.Snapshot, r.Report, topics, override, changes, now)
+	}
 	need.Within = model.MillisOf(within)
-	return answers.NewPlan(need, len(topics) > 0)
+	return answers.NewPlan(need, len(filter.Topics) > 0)
 }

@@ -131,3 +131,35 @@ func ReadRate(report *forecast.Report, f *forecast.Pair) model.Maybe[float64] {
 	}
 	return f.Pace.RecentRead
 }
+
+// BehindSince returns about when a group that is behind on a topic last kept up. pair returns a forecast of its report by index.
+func BehindSince(v *Verdict, pair func(int) forecast.Pair, now model.Instant, poll model.Millis) model.Maybe[model.Instant] {
+	if !v.lag.IsBehind(poll) {
+		return model.Maybe[model.Instant]{}
+	}
+	since := now.Add(-v.lag.BehindBy().Or(v.lag.Backlog())) // A group that was first seen behind has been so for at least as long as a record has waited.
+	for i := v.From; i < v.To; i++ {
+		f := pair(i)
+		// No poll sees a short run of a job keep up.
+		lastCommitWasAtEnd := f.Backlog.Age.Or(0) <= now.Sub(f.Pace.ProgressAt.Or(now))+threshold.NoisePolls*poll
+		if PairLag(&f, v.Requirement).IsBehind(poll) && !lastCommitWasAtEnd {
+			since = min(since, f.Pace.KeptUpAt.Or(since))
+		}
+	}
+	return model.Known(since)
+}
+
+// LastProgress returns when a group last advanced on the partition that has waited longest, if it has stopped or stalled with
+// unread records.
+func LastProgress(v *Verdict, pair func(int) forecast.Pair, now model.Instant) (earliest model.Maybe[model.Instant]) {
+	if keepsUp := (v.lag.keepsUp || v.lag.Age == model.Known[model.Millis](0)) && !v.lag.Partial; keepsUp {
+		return earliest
+	}
+	for i := v.From; i < v.To; i++ {
+		f := pair(i)
+		if at, known := f.Pace.ProgressAt.Get(); known && f.HasStopped(now) {
+			earliest = model.Known(min(at, earliest.Or(at)))
+		}
+	}
+	return earliest
+}

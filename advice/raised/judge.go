@@ -7,13 +7,13 @@ import (
 
 	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/advice/readers"
-	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/objection"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/unread"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // judge asks whether the raised topic can be rolled back. It also updates the record's notes on who depends on the raise, and
@@ -112,7 +112,7 @@ func (r *record) settle(all objection.List, wait model.Millis, now model.Instant
 			continue
 		case now.Sub(since) < wait:
 			effect := lowering.EffectOf(objection.Settling, lowering.Rollback)
-			all = append(all, objection.Objection{Kind: objection.Settling, Effect: effect, Group: group, Detail: human.Words(wait)})
+			all = append(all, objection.Objection{Kind: objection.Settling, Effect: effect, Group: group, Detail: wording.Timestamp(since.Add(wait))})
 		default:
 			delete(r.clearSince, group)
 		}

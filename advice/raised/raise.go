@@ -3,6 +3,7 @@
 package raised
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -99,7 +100,8 @@ func (r Raise) refusal(all objection.List, maxNames int) string {
 		return ""
 	}
 	if foremost[0].Kind == objection.Settling {
-		return "A rollback would lose no records now, but that must first last for " + foremost[0].Detail + ". Ask again then."
+		latest := slices.MaxFunc(foremost.Of(objection.Settling), func(a, b objection.Objection) int { return cmp.Compare(a.Detail, b.Detail) })
+		return "A rollback would lose no records now, but that must first last until " + latest.Detail + ". Ask again then."
 	}
 	opening := "A rollback is not safe: "
 	if foremost[0].Effect == objection.Doubts {

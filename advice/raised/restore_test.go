@@ -18,7 +18,7 @@ func TestAnAcceptedLossClearsOnlyItsOwnGroup(t *testing.T) {
 		t.Errorf("the refusal is %q", got.Refusal)
 	}
 	delete(c.stopped, "billing")
-	if got := c.restore("audit"); !strings.Contains(got.Refusal, "must first last for 15 minutes") {
+	if got := c.restore("audit"); !strings.Contains(got.Refusal, "must first last until 2027-01-15 16:47:00 UTC") {
 		t.Errorf("just after billing has caught up, the refusal is %q", got.Refusal)
 	}
 	c.run(15 * minute)

@@ -76,6 +76,14 @@ func (r Behavior) WithDelay(delay model.Millis) Behavior {
 	return r
 }
 
+// Peak returns the largest lag, which may be that of a replay, and when it was seen.
+func (r Behavior) Peak() (model.Millis, model.Instant) {
+	if r.Replay.Largest > r.Time.Largest {
+		return r.Replay.Largest, r.Replay.At
+	}
+	return r.Time.Largest, r.Time.At
+}
+
 // Usual returns the lag that recurs.
 func (r Behavior) Usual() topicconfig.Limits {
 	return topicconfig.Limits{Age: r.Time.Usual, Size: r.Bytes.Usual}

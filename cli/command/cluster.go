@@ -18,6 +18,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/query/selector"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -35,6 +36,7 @@ type Cluster struct {
 	core   app.Core
 	engine *engine.Engine
 	alerts *alertconfig.Settings
+	filter query.Filter
 	// pollTimeout limits a poll with its lookups. It is the interval of an exporter that waits as long for a slow broker.
 	pollTimeout time.Duration
 	// onlyTopics is nil if all topics need forecasts.
@@ -168,20 +170,23 @@ func (c *Cluster) needsHistory() bool {
 	return false
 }
 
-// SetAlerts sets what later calls of Check and PlanOutage use.
+// SetAlerts sets what later calls of Check, Plan and PlanOutage use.
 func (c *Cluster) SetAlerts(settings alertconfig.Settings) { c.alerts = &settings }
+
+// Select sets what later calls of Check, Plan and PlanOutage cover.
+func (c *Cluster) Select(only selector.Selector) { c.filter = query.Filter{Selector: only} }
 
 // NoHorizon makes a check look 24 hours ahead. A critical verdict then counts as a risk even beyond them.
 const NoHorizon = query.NoHorizon
 
 // Check returns what is at risk within a horizon. Its commands have the login option if the cluster needs one.
 func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check, error) {
-	return query.Check(c.engine.ResultUnder(*c.alerts), now(), within, query.Filter{}, true).Collect(), nil
+	return query.Check(c.engine.ResultUnder(*c.alerts), now(), within, c.filter, true).Collect(), nil
 }
 
 // CheckJSON returns the exit code of Check, and a function that writes its JSON, whose commands have no login option.
 func (c *Cluster) CheckJSON(_ context.Context, within time.Duration) (exit int, write func(io.Writer) error, err error) {
-	check := query.Check(c.engine.ResultUnder(*c.alerts), now(), within, query.Filter{}, false)
+	check := query.Check(c.engine.ResultUnder(*c.alerts), now(), within, c.filter, false)
 	return check.Exit(), check.WriteJSON, nil
 }
 
@@ -201,19 +206,19 @@ func (c *Cluster) WhatIf(ctx context.Context, trials []Trial, factor float64) (a
 }
 
 // Plan returns the disk space that logs need, and whether a volume fills up within a horizon.
-// An empty topic means all topics. rate is in bytes per second; 0 means the measured rate.
-func (c *Cluster) Plan(_ context.Context, topic string, rate float64, settings []string, within time.Duration) (answers.Plan, error) {
+// rate is in bytes per second; 0 means the measured rate.
+func (c *Cluster) Plan(_ context.Context, rate float64, settings []string, within time.Duration) (answers.Plan, error) {
 	changes, err := query.ParseChanges(settings)
 	if err != nil {
 		return answers.Plan{}, err
 	}
-	return query.Plan(c.engine.Last(), now(), model.Select(topic), rate, changes, within), c.connectionError()
+	return query.Plan(c.engine.ResultUnder(*c.alerts), now(), c.filter, rate, changes, within), c.connectionError()
 }
 
-// PlanOutage returns the retention that each topic needs, so that its readers survive an outage. An empty topic means all
-// topics. within is the horizon for the volumes.
-func (c *Cluster) PlanOutage(_ context.Context, topic string, outage, within time.Duration) (answers.OutagePlan, error) {
-	return query.PlanOutage(c.engine.ResultUnder(*c.alerts), now(), model.Select(topic), outage, within), c.connectionError()
+// PlanOutage returns the retention that each topic needs, so that its readers survive an outage.
+// within is the horizon for the volumes.
+func (c *Cluster) PlanOutage(_ context.Context, outage, within time.Duration) (answers.OutagePlan, error) {
+	return query.PlanOutage(c.engine.ResultUnder(*c.alerts), now(), c.filter, outage, within), c.connectionError()
 }
 
 // connectionError returns the causes if no poll reached a broker, and otherwise nil.

@@ -18,6 +18,7 @@ import (
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/query/selector"
 )
 
 // maxMessage is how many bytes of an error response are read.
@@ -26,7 +27,7 @@ const maxMessage = 1000
 // Running is a client of a running exporter's HTTP API.
 type Running struct {
 	base   *url.URL
-	filter query.Filter // of Check
+	filter query.Filter // of Check, Plan and PlanOutage
 }
 
 // Ask returns a client for the exporter at a URL such as http://localhost:10059. Without a scheme, http is assumed;
@@ -61,11 +62,9 @@ func (r Running) WhatIf(ctx context.Context, trials []Trial, factor float64) (an
 }
 
 // Plan is like [Cluster.Plan].
-func (r Running) Plan(ctx context.Context, topic string, rate float64, settings []string, within time.Duration) (out answers.Plan, err error) {
-	query := url.Values{"set": settings, "within": {within.String()}}
-	if topic != "" {
-		query.Set("topic", topic)
-	}
+func (r Running) Plan(ctx context.Context, rate float64, settings []string, within time.Duration) (out answers.Plan, err error) {
+	query := r.topicParams(within)
+	query["set"] = settings
 	if rate != 0 {
 		query.Set("rate", strconv.FormatFloat(rate, 'g', -1, 64))
 	}
@@ -74,17 +73,38 @@ func (r Running) Plan(ctx context.Context, topic string, rate float64, settings 
 }
 
 // PlanOutage is like [Cluster.PlanOutage].
-func (r Running) PlanOutage(ctx context.Context, topic string, outage, within time.Duration) (out answers.OutagePlan, err error) {
-	query := url.Values{"outage": {outage.String()}, "within": {within.String()}}
-	if topic != "" {
-		query.Set("topic", topic)
-	}
+func (r Running) PlanOutage(ctx context.Context, outage, within time.Duration) (out answers.OutagePlan, err error) {
+	query := r.topicParams(within)
+	query.Set("outage", outage.String())
 	err = r.get(ctx, "plan", query, &out.Exit, target{result: &out})
 	if err == nil && isOutdatedOutagePlan(out) {
 		return answers.OutagePlan{Exit: answers.ExitUnsure}, errTooOld
 	}
 	return out, err
 }
+
+// topicParams returns the parameters that both kinds of plan have.
+func (r Running) topicParams(within time.Duration) url.Values {
+	params := query.Filter{Selector: r.filter.Selector, TopicPatterns: r.filter.TopicPatterns}.Params()
+	params.Set("within", within.String())
+	return params
+}
+
+// Report writes the report on a period, in the format markdown or json.
+func (r Running) Report(ctx context.Context, only selector.Selector, period time.Duration, format string, w io.Writer) error {
+	params := only.Values()
+	params.Set("since", period.String())
+	params.Set("format", format)
+	return r.request(ctx, reportRoute, params, func(res *http.Response) error {
+		if !strings.Contains(res.Header.Get("Content-Type"), format) {
+			return errNotAnExporter
+		}
+		_, err := io.Copy(w, io.LimitReader(res.Body, int64(exporterLimits.Kept)))
+		return err
+	})
+}
+
+const reportRoute = "report"
 
 // get decodes the response of check, whatif or plan. exit points into the target's result.
 func (r Running) get(ctx context.Context, route string, query url.Values, exit *int, to target) error {
@@ -142,7 +162,7 @@ func fetch(ctx context.Context, endpoint *url.URL, read func(*http.Response) err
 // own message, because the error page of a proxy may repeat the request's credentials.
 func explainStatus(res *http.Response, endpoint *url.URL) string {
 	route := path.Base(endpoint.Path)
-	lacksPlan := res.StatusCode == http.StatusNotFound && (route == recoveryRoute || route == rollbackRoute)
+	lacksPlan := res.StatusCode == http.StatusNotFound && slices.Contains([]string{recoveryRoute, rollbackRoute, reportRoute}, route)
 	switch code := res.StatusCode; {
 	case code == http.StatusUnauthorized, code == http.StatusForbidden:
 		return "check the credentials, given as --from=https://USER:PASSWORD@HOST:PORT"

@@ -12,7 +12,7 @@ import (
 	"kafka-retention-exporter/query/answers"
 )
 
-// Only returns a client whose Check applies a filter.
+// Only returns a client whose Check and plans apply a filter.
 func (r Running) Only(filter query.Filter) Running {
 	r.filter = filter
 	return r

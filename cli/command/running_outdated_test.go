@@ -43,7 +43,7 @@ func TestPlanOutageRefusesAnExporterThatIsTooOld(t *testing.T) {
 		`{"exit":1,"outage_ms":1,"topics":[{"needs":["retention.ms=5"],"limits":{"retention.ms":5}}]}`: nil,
 		`{"exit":0,"outage_ms":1,"topics":[{"needs":[]}]}`:                                             nil,
 	} {
-		_, err := answering(t, body).PlanOutage(t.Context(), "", time.Hour, time.Hour)
+		_, err := answering(t, body).PlanOutage(t.Context(), time.Hour, time.Hour)
 		if !errors.Is(err, want) {
 			t.Errorf("%s: got %v, want %v", body, err, want)
 		}

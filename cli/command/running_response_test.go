@@ -82,7 +82,7 @@ func TestResponsesAreReadItemByItem(t *testing.T) {
 	}
 	plan := answers.Plan{Topics: []answers.TopicNeed{{Partitions: make([]answers.PartitionNeed, 500)}}}
 	running = serving(t, jsonOf(plan))
-	gotPlan, err := running.Plan(t.Context(), "", 0, nil, time.Hour)
+	gotPlan, err := running.Plan(t.Context(), 0, nil, time.Hour)
 	if err != nil || !reflect.DeepEqual(gotPlan, plan) {
 		t.Errorf("plan: %v", err)
 	}

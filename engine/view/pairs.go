@@ -84,19 +84,14 @@ func (v *View) judgedReport() *forecast.Report {
 }
 
 // Losses returns the loss records of a group on a topic, newest first. An empty name matches all.
-func (v *View) Losses(group, topic string) []*losses.Record {
-	return v.SelectLosses(model.Select(group), model.Select(topic), nil)
-}
-
-// SelectLosses returns the loss records that match all three selections, newest first. A group may be given by its label value.
-func (v *View) SelectLosses(groups, topics, owners model.Selection) (out []*losses.Record) {
+func (v *View) Losses(group, topic string) (out []*losses.Record) {
 	if v.Report == nil {
 		return nil
 	}
 	for i := range v.Report.Losses {
 		r := &v.Report.Losses[i]
-		named := (groups.Matches(r.Group) || groups.Matches(LabelValue(r.Group))) && topics.Matches(r.Topic)
-		if named && v.IsOwnedBy(owners, r.Group, r.Topic) {
+		isOfGroup := group == "" || group == r.Group || group == LabelValue(r.Group)
+		if isOfGroup && (topic == "" || topic == r.Topic) {
 			out = append(out, r)
 		}
 	}

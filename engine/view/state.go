@@ -28,6 +28,8 @@ type State struct {
 type Info struct {
 	URL        string // This is empty if the exporter has no address.
 	FilterHash string
+	// Name is the value of --cluster.name. No metric has it.
+	Name string
 }
 
 // knownAPIs lists the APIs whose request counters start at 0.

@@ -45,6 +45,14 @@ func newView(s *State, fresh Freshness) *View {
 	return v
 }
 
+// ClusterName returns the name that the operator has given the cluster, or else its ID.
+func (v *View) ClusterName() string {
+	if v.Info.Name != "" || v.Snapshot == nil {
+		return v.Info.Name
+	}
+	return v.Snapshot.ClusterID
+}
+
 // Login returns whether a command that a person pastes must log in.
 func (v *View) Login() shell.Login { return shell.Login(v.Snapshot != nil && v.Snapshot.Secured) }
 

@@ -94,5 +94,5 @@ func table(now time.Time, pairs []pair) string {
 }
 
 func links(url string) string {
-	return fmt.Sprintf("Open %[1]s (status page), %[1]s/metrics and %[1]s/api/v1/forecasts", url)
+	return fmt.Sprintf("Open %[1]s (status page), %[1]s/report?owner=finance, %[1]s/metrics and %[1]s/api/v1/forecasts", url)
 }

@@ -9,7 +9,6 @@ import (
 
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
-	"kafka-retention-exporter/protect/policy"
 )
 
 // PollInterval is the exporter's poll interval, shortened to match the retention.
@@ -21,17 +20,18 @@ type exporterServer struct {
 	listener net.Listener
 }
 
-func newExporter(brokers []string, listener net.Listener, logger *slog.Logger, rules *policy.Policy) (e *exporterServer, err error) {
+func newExporter(brokers []string, listener net.Listener, logger *slog.Logger, s setup) (e *exporterServer, err error) {
 	config := exporter.Default()
 	config.Cluster.Brokers, config.PollInterval = brokers, PollInterval
 	config.ClockTolerance = 0                                       // the brokers share this process's clock
 	config.Alerts.Warn, config.Alerts.Page = Retention, Retention/6 // the defaults, for a retention of a day
 	e = &exporterServer{listener: listener}
 	config.LocalURL = e.url()
-	if rules == nil {
+	config.Alerts.OverridesFile = s.overridesFile
+	if s.rules == nil {
 		e.app, err = app.New(config, logger)
 	} else {
-		e.app, err = app.NewProtecting(config, logger, rules)
+		e.app, err = app.NewProtecting(config, logger, s.rules)
 	}
 	return e, err
 }

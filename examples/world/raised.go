@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"net"
+	"os"
 	"time"
 
 	"kafka-retention-exporter/model"
@@ -17,17 +18,22 @@ const (
 )
 
 // BeginWithRaise is like [Begin], with a second topic whose retention can be rolled back after about half a minute.
+// It also has two owners, a dead group and a topic that nobody reads.
 func BeginWithRaise(ctx context.Context, listener net.Listener, logger *slog.Logger) (*World, error) {
-	w, err := Begin(ctx, listener, logger)
+	overridesFile, err := writeOverrides()
 	if err != nil {
-		return nil, err
+		return nil, errors.Join(err, listener.Close())
+	}
+	w, err := begin(ctx, listener, logger, setup{brokers: 3, groups: scripts(), overridesFile: overridesFile})
+	if err != nil {
+		return nil, errors.Join(err, os.Remove(overridesFile))
 	}
 	ledger := script{group: "ledger", initialLag: 35 * time.Second, phases: []phase{
 		{duration: raiseAfter + 4*time.Second, speed: 0},
 		{duration: 1000 * time.Hour, speed: fast},
 	}}
 	payments := newWorkload(w.cluster, model.PartitionKey{Topic: raisedTopic}, []script{ledger}, time.Now())
-	if err := payments.prepare(ctx); err != nil {
+	if err := errors.Join(payments.prepare(ctx), addLeftovers(ctx, w.cluster)); err != nil {
 		return nil, errors.Join(err, listener.Close(), w.close())
 	}
 	raise := func(ctx context.Context) error {

@@ -11,6 +11,7 @@ import (
 	"errors"
 	"log/slog"
 	"net"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -26,7 +27,8 @@ type World struct {
 	exporter *exporterServer
 	workload *workload
 	// further has the parts that run beside the workload.
-	further []func(context.Context) error
+	further       []func(context.Context) error
+	overridesFile string
 }
 
 // Begin starts the cluster and writes its initial records. The caller must call Run next, which
@@ -40,6 +42,8 @@ type setup struct {
 	brokers int
 	groups  []script
 	rules   *policy.Policy // nil without protect
+	// overridesFile is empty, or the name of a temporary file that the World removes.
+	overridesFile string
 }
 
 func begin(ctx context.Context, listener net.Listener, logger *slog.Logger, s setup) (*World, error) {
@@ -47,11 +51,11 @@ func begin(ctx context.Context, listener net.Listener, logger *slog.Logger, s se
 	if err != nil {
 		return nil, errors.Join(err, listener.Close())
 	}
-	exporter, err := newExporter(cluster.Addresses(), listener, logger, s.rules)
+	exporter, err := newExporter(cluster.Addresses(), listener, logger, s)
 	if err != nil {
 		return nil, errors.Join(err, listener.Close(), cluster.Close())
 	}
-	w := &World{cluster: cluster, exporter: exporter, workload: newWorkload(cluster, orders, s.groups, time.Now())}
+	w := &World{cluster: cluster, exporter: exporter, overridesFile: s.overridesFile, workload: newWorkload(cluster, orders, s.groups, time.Now())}
 	if err := w.workload.prepare(ctx); err != nil {
 		return nil, errors.Join(err, listener.Close(), w.close())
 	}
@@ -75,7 +79,10 @@ func (w *World) Run(ctx context.Context, parts ...func(context.Context) error) e
 
 func (w *World) close() error {
 	w.exporter.close()
-	return w.cluster.Close()
+	if w.overridesFile == "" {
+		return w.cluster.Close()
+	}
+	return errors.Join(w.cluster.Close(), os.Remove(w.overridesFile))
 }
 
 // runAll runs the parts concurrently. The first error cancels the others and is returned. The end

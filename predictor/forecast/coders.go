@@ -56,7 +56,7 @@ func (p *Pace) code(c *rows.Coder) {
 	c.Floats(&p.RecentRead, &p.RecentWritten)
 	rows.Maybe(c, &p.RunPeriod)
 	rows.Maybe(c, &p.RecoveredFrom)
-	c.Instants(&p.ProgressAt, &p.RunDueBy)
+	c.Instants(&p.ProgressAt, &p.KeptUpAt, &p.RunDueBy)
 }
 
 func (l *Loss) code(c *rows.Coder) {
@@ -104,7 +104,7 @@ func codeOutlookHead(c *rows.Coder, writeRate *model.Maybe[float64], basis *logs
 // variables and back, so that the same statements serve both directions.
 func codeOutlook(c *rows.Coder, o *logs.Outlook) {
 	codeOutlookHead(c, &o.WriteRate, &o.Basis)
-	c.Floats(&o.ByteRate)
+	c.Floats(&o.ByteRate, &o.DayRate)
 	rows.Maybe(c, &o.NextBytes, &o.Active)
 	rows.Maybe(c, &o.FailoverLogStart, &o.Behind)
 	rows.Maybe(c, &o.Lifetime, &o.Delay)

@@ -40,7 +40,7 @@ type Observer interface {
 // Report forecasts each entry of the index as of now. It leaves out the losses and what to read next. All groups on a partition
 // share one calculation of the segments' deletion times.
 func (m *Maker) Report(index *readers.Index, now model.Instant, observer Observer) *Report {
-	r := &Report{At: now, UnknownGroups: map[string]Reason{}, Groups: groupOutlooks(index), FormerTopics: index.Groups.FormerTopics()}
+	r := &Report{At: now, UnknownGroups: map[string]Reason{}, Groups: groupOutlooks(index), IdleSince: idleSince(index), FormerTopics: index.Groups.FormerTopics()}
 	r.WaitingTopics, r.ExpiredAndLeft, r.Successors = index.Groups.WaitingTopics(), index.ExpiredAndLeft, index.Successors
 	for _, g := range index.WithoutEntries {
 		if reason := whyNoPairs(g); reason != 0 {
@@ -178,4 +178,27 @@ func whyNoPairs(g *model.Group) Reason {
 		return NoCommit
 	}
 	return 0
+}
+
+// idleSince returns Report.IdleSince.
+func idleSince(x *readers.Index) map[string]model.Instant {
+	out := map[string]model.Instant{}
+	var group *model.Group
+	var isEmpty, hasOffsets bool
+	var lastCommitAt model.Instant
+	for i := range x.Entries {
+		e := &x.Entries[i]
+		if e.Group != group {
+			group, hasOffsets, lastCommitAt = e.Group, false, 0
+			isEmpty = group.State == model.EmptyState
+		}
+		if isEmpty && e.Pair != nil && e.Pair.HasOffset() {
+			hasOffsets, lastCommitAt = true, max(lastCommitAt, e.Pair.LastCommit().MadeBefore())
+		}
+		if isLast := i+1 == len(x.Entries) || x.Entries[i+1].Group != group; isLast && hasOffsets {
+			_, lastMembersAt := x.Groups.Lifetime(group.Name)
+			out[group.Name] = max(lastCommitAt, lastMembersAt.Or(0))
+		}
+	}
+	return out
 }

@@ -125,6 +125,7 @@ func (fc *forecaster) runIsOver(g *model.Group, tracker *consumer.Tracker) bool 
 func (fc *forecaster) measureProgress(f *Pair, pair *pairstate.Pair) {
 	tracker := pair.Consumer()
 	f.Pace.ProgressAt = model.MaybeOf(tracker.ProgressAt(), tracker.ProgressAt() != 0)
+	f.Pace.KeptUpAt = model.MaybeOf(tracker.KeptUpAt(fc.Log), tracker.ProgressAt() != 0)
 	// Unmoved means that no poll has seen progress. Backdated means that ProgressAt precedes the first poll of the group.
 	f.Pace.Unmoved = tracker.State().Unmoved
 	f.Pace.Backdated = tracker.Backdated()

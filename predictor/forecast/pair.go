@@ -143,6 +143,7 @@ type Pace struct {
 	RecentRead, RecentWritten model.Maybe[float64]
 	// ProgressAt is when the group last advanced or had nothing to read. It is unknown while the group keeps up.
 	ProgressAt model.Maybe[model.Instant]
+	KeptUpAt   model.Maybe[model.Instant] // KeptUpAt is about when it last kept up, or was first seen. It is known with ProgressAt.
 	RunPeriod  model.Maybe[model.Millis]  // RunPeriod is the time from one run of a batch job to the next.
 	RunDueBy   model.Maybe[model.Instant] // RunDueBy is when the next run of a batch job with unread records is overdue.
 	// RecoveredFrom is the largest backlog from which the group has twice recovered by itself under retention.bytes.

@@ -20,6 +20,9 @@ type Report struct {
 	Replicas map[model.PartitionKey]logs.ReplicaOutlook
 	// Groups holds an outlook for each group whose offsets can expire, by group name.
 	Groups map[string]GroupOutlook
+	// IdleSince has, for each group with offsets and without members, the time since which no poll has seen a member or a new commit.
+	// That is 0 if none ever has.
+	IdleSince map[string]model.Instant
 	// FormerTopics has, by group, the sorted topics on which offsets of it have gone, and which it is not known to have left.
 	FormerTopics map[string][]string
 	// WaitingTopics has, by group, the sorted topics on which it has never had an offset, although records were waiting while its

@@ -32,6 +32,7 @@ type Outlook struct {
 	Rose      model.Maybe[model.Instant]
 	Active    model.Maybe[model.Bytes]  // Active is the size of the active segment.
 	ByteRate  model.Maybe[float64]      // ByteRate is the long-run produce rate, in bytes per second.
+	DayRate   model.Maybe[float64]      // DayRate is the same for the last day, or for as much of it as was watched.
 	Lifetime  model.Maybe[model.Millis] // Lifetime is how long a record is kept, as in Facts.Lifetime.
 	WriteRate model.Maybe[float64]      // WriteRate is the offsets appended per second in the last few minutes.
 	// Delay is how old the timestamps of the newest records were on arrival. It is unknown if they were not clearly old.
@@ -76,7 +77,7 @@ func (v *View) Outlook() Outlook {
 		Surge:            SurgeOf(v.State),
 	}
 	if !log.SizeIsEstimated() {
-		out.ByteRate = perSecond(history.LongRunByteRate(log))
+		out.ByteRate, out.DayRate = perSecond(history.LongRunByteRate(log)), perSecond(history.LastDayByteRate(log))
 	}
 	// The log's largest timestamp lies in [atLeast, below).
 	atLeast, below := log.Times().Newest(log.End() - 1)

@@ -185,7 +185,7 @@ func TestPlanFitsOnAScreen(t *testing.T) {
 		need := answers.PartitionNeed{Rate: 1024, Rule: "time", Now: known(1024), Replicas: 1, SurgeRate: 2048, SurgeSince: inMinutes(-5)}
 		p.Topics = append(p.Topics, answers.TopicNeed{Topic: topicName(i), OnDisk: 1 << 20, Partitions: []answers.PartitionNeed{need}})
 	}
-	wantOneScreen(t, p, "t009 1 KiB time 1 KiB 1 MiB", "140 other topics (t010, ...) 140 KiB time 140 KiB 140 MiB", "surge: on 147 more topics", "Use --detail")
+	wantOneScreen(t, p, "t009 1 KiB time 1 KiB 1 MiB", "140 other topics (t010, ...) 140 KiB time 140 KiB 140 MiB", "rate: it has also changed on 147 more topics", "Use --detail")
 }
 
 func TestWhatIfFitsOnAScreen(t *testing.T) {

@@ -54,7 +54,9 @@ type TopicFit struct {
 	Needs []string `json:"needs"`
 	// Disk is the topic's present size on all replicas.
 	Disk Number `json:"bytes_now_all_replicas"`
-	// DiskChange is what the limits of `needs` would add to that size at the mean write rate.
+	// DiskAt is when the oldest part of that size was read.
+	DiskAt When `json:"bytes_now_read_at,omitzero"`
+	// DiskChange is what the limits of `needs` would add to that size. A saving goes by the mean write rate, and a raise as in `plan`.
 	DiskChange Number `json:"bytes_change_all_replicas"`
 	// WatchedMs is for how long the exporter has watched the topic.
 	WatchedMs int64 `json:"watched_ms"`
@@ -71,7 +73,7 @@ func NewOutagePlan(plan advice.OutagePlan, outage model.Millis, horizon model.In
 		RaisesFit: volumesLast(&plan, horizon), Unsure: append([]string{}, plan.Unsure...), Notes: append([]string{}, plan.Notes...),
 	}
 	for i := range plan.Topics {
-		out.Topics[i] = topicFit(&plan.Topics[i])
+		out.Topics[i] = NewTopicFit(&plan.Topics[i])
 	}
 	switch {
 	case out.count(advice.TooShort) > 0, plan.OffsetsExpire:
@@ -106,13 +108,14 @@ func volumesLast(plan *advice.OutagePlan, horizon model.Instant) *bool {
 	return new(true)
 }
 
-func topicFit(t *advice.TopicFit) TopicFit {
+// NewTopicFit converts one topic of a plan.
+func NewTopicFit(t *advice.TopicFit) TopicFit {
 	largest := t.Largest.Time
 	out := TopicFit{
-		Topic: t.Topic, Fit: t.Fit.String(), Reason: t.Reason, KeepsMs: limitedTime(t.Keeps), SurvivesMs: limitedTime(t.Survives),
+		Topic: t.Topic, Fit: t.Fit.String(), Reason: t.Reason, KeepsMs: LimitedTime(t.Keeps), SurvivesMs: LimitedTime(t.Survives),
 		Readers: append([]string{}, t.Readers...), UsualLagMs: int64(t.Usual), Needs: []string{}, Limits: t.Limits,
 		LargestLagMs: int64(largest.Largest), LargestLagBy: t.Largest.Group, LargestLagAt: When{model.MaybeOf(largest.At, largest.At != 0)},
-		Disk: number(t.Disk), DiskChange: number(t.DiskChange), WatchedMs: int64(t.Watched), LastWritten: When{t.LastWritten},
+		Disk: number(t.Disk), DiskAt: When{t.DiskAt}, DiskChange: number(t.DiskChange), WatchedMs: int64(t.Watched), LastWritten: When{t.LastWritten},
 	}
 	if t.Rule != 0 {
 		out.Rule = t.Rule.String()
@@ -123,14 +126,15 @@ func topicFit(t *advice.TopicFit) TopicFit {
 	return out
 }
 
-func limitedTime(d model.Maybe[model.Millis]) Number {
+// LimitedTime returns a time in milliseconds, with -1 for an unlimited one.
+func LimitedTime(d model.Maybe[model.Millis]) Number {
 	if d.Or(0) >= model.UnlimitedAge {
 		d = model.Known[model.Millis](-1)
 	}
 	return number(d)
 }
 
-// duration formats a result of limitedTime.
+// duration formats a result of LimitedTime.
 func (n Number) duration() string {
 	switch ms, known := n.Get(); {
 	case !known:

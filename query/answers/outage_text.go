@@ -164,12 +164,17 @@ func (p OutagePlan) Table(w io.Writer) error {
 	return out.finish(p.Verdict())
 }
 
+// Totals says how many topics have each fit.
+func (p OutagePlan) Totals() string {
+	byFit := groupBy(p.Topics, func(t TopicFit) string { return t.Fit })
+	counts := convert(byFit, func(same []TopicFit) string { return human.Int(len(same)) + " " + spaced(same[0].Fit) })
+	return human.Count(len(p.Topics), "topic") + ": " + strings.Join(counts, ", ") + "."
+}
+
 // writeRows writes how many topics have each fit, and then the table.
 func (p OutagePlan) writeRows(out *printer, rows [][]TopicFit) {
 	if len(p.Topics) > 1 {
-		byFit := groupBy(p.Topics, func(t TopicFit) string { return t.Fit })
-		counts := convert(byFit, func(same []TopicFit) string { return human.Int(len(same)) + " " + spaced(same[0].Fit) })
-		out.linef("%s: %s.", human.Count(len(p.Topics), "topic"), strings.Join(counts, ", "))
+		out.linef("%s", p.Totals())
 		out.section()
 	}
 	out.table([]string{"TOPIC", "KEEPS", "READERS", "LARGEST LAG", "SURVIVES", "NEEDS", "DISK"}, convert(rows, func(topics []TopicFit) []string {

@@ -35,14 +35,20 @@ type TopicNeed struct {
 	Incomplete bool `json:"incomplete,omitempty"`
 	// Now is the present size of all partitions and replicas.
 	Now Number `json:"bytes_now_all_replicas"`
+	// ReadAt is when the oldest part of that size was read.
+	ReadAt When `json:"bytes_now_read_at,omitzero"`
 }
 
 // PartitionNeed is the steady-state size of one replica of a partition; see disks.Steady.
 type PartitionNeed struct {
 	// Partition is the partition's number.
 	Partition int32 `json:"partition"`
-	// Rate is the write rate that the plan assumes.
+	// Rate is the write rate that the plan assumes. Unless it was given, it is the higher of the next two, or 0 after a week without a record.
 	Rate float64 `json:"bytes_per_second"`
+	// MeanRate is the mean rate at which the records in the log were written.
+	MeanRate float64 `json:"mean_bytes_per_second,omitempty"`
+	// DayRate is the mean rate of the last day, or of as much of it as the exporter has watched.
+	DayRate float64 `json:"last_day_bytes_per_second,omitempty"`
 	// Rule is the limit that applies first. With `none` or `unknown`, all sizes are the present one.
 	Rule string `json:"rule"`
 	// Now is the present size of one replica.
@@ -108,17 +114,20 @@ func volumesOf(volumes []advice.Volume) []Volume {
 }
 
 func topicNeed(t advice.TopicNeed) TopicNeed {
-	out := TopicNeed{Topic: t.Topic, OnDisk: int64(t.OnDisk), Partitions: []PartitionNeed{}, Incomplete: t.Incomplete, Now: number(t.Now)}
+	out := TopicNeed{Topic: t.Topic, OnDisk: int64(t.OnDisk), Partitions: []PartitionNeed{}, Incomplete: t.Incomplete, Now: number(t.Now), ReadAt: When{t.ReadAt}}
 	for _, p := range t.Partitions {
 		surge, _ := p.Surge.Get()
 		out.Partitions = append(out.Partitions, PartitionNeed{
-			Partition: p.Key.Partition, Rate: math.Round(p.Rate*1000) / 1000, Rule: ruleOf(p), Now: number(p.Now),
+			Partition: p.Key.Partition, Rate: roundRate(p.Rate), MeanRate: roundRate(p.MeanRate.Or(0)), DayRate: roundRate(p.DayRate.Or(0)),
+			Rule: ruleOf(p), Now: number(p.Now),
 			Least: int64(p.Least), Mean: int64(p.Mean), Most: int64(p.Most), OnDisk: int64(p.OnDisk), Replicas: p.Replicas, RateUnknown: p.RateUnknown,
 			SurgeRate: math.Round(surge.ByteRate.Or(0)), SurgeSince: When{model.MaybeOf(surge.Since, surge.ByteRate.IsKnown())},
 		})
 	}
 	return out
 }
+
+func roundRate(rate float64) float64 { return math.Round(rate*1000) / 1000 }
 
 func ruleOf(p advice.PartitionNeed) string {
 	switch {

@@ -31,17 +31,17 @@ func (p Plan) Summary(w io.Writer, now model.Instant) error {
 	out.section()
 	out.table([]string{"BROKER", "DIR", "TOTAL", "FREE", "GROWTH", "FULL IN"}, volumes)
 	if slices.ContainsFunc(p.Volumes, Volume.growsWithoutLimit) {
-		out.linef("A volume with a compacted or unlimited topic grows without limit. FULL IN assumes the present write rates.")
+		out.linef("A volume with a compacted or unlimited topic grows without limit. FULL IN assumes that these write rates last.")
 	}
 	out.section()
-	surges := p.surges()
-	out.lines("surge: ", surges[:min(len(surges), maxNames)])
-	if more := len(surges) - maxNames; more > 0 {
-		out.linef("surge: on %s", human.Count(more, "more topic"))
+	rates := p.rateNotes()
+	out.lines("rate: ", rates[:min(len(rates), maxNames)])
+	if more := len(rates) - maxNames; more > 0 {
+		out.linef("rate: it has also changed on %s", human.Count(more, "more topic"))
 	}
 	writeUnlimited(out, unlimited)
 	out.lines("cannot tell: ", foldMessages(unsure))
-	if isFolded(rows) || len(surges) > maxNames {
+	if isFolded(rows) || len(rates) > maxNames {
 		return out.finish(p.verdict() + " " + useDetail)
 	}
 	return out.finish(p.verdict())
@@ -73,7 +73,7 @@ func (p Plan) Table(w io.Writer) error {
 	out.section()
 	out.table([]string{"BROKER", "DIR", "TOTAL", "FREE", "GROWTH", "FULL"}, volumes)
 	out.section()
-	out.lines("surge: ", p.surges())
+	out.lines("rate: ", p.rateNotes())
 	writeUnlimited(out, unlimited)
 	out.lines("cannot tell: ", unsure)
 	return out.finish(p.verdict())
@@ -104,19 +104,33 @@ func writeUnlimited(out *printer, topics []string) {
 	}
 }
 
-// surges returns a line for each topic whose traffic is far above its usual rate.
-func (p Plan) surges() (lines []string) {
-	for _, t := range p.Topics {
-		present, since := 0.0, model.Forever
+// rateNotes returns a line for each topic whose rates differ by half, or whose traffic is far above its usual rate.
+func (p Plan) rateNotes() (lines []string) {
+	for _, t := range sortedBy(p.Topics, func(a, b TopicNeed) int { return cmp.Compare(b.OnDisk, a.OnDisk) }) {
+		var planned, mean, lastDay, present float64
+		since := model.Forever
 		for _, n := range t.Partitions {
-			present += cmp.Or(n.SurgeRate, n.Rate)
+			planned, mean, lastDay, present = planned+n.Rate, mean+n.MeanRate, lastDay+n.DayRate, present+cmp.Or(n.SurgeRate, n.Rate)
 			since = min(since, n.SurgeSince.Or(model.Forever))
 		}
-		if since != model.Forever {
-			lines = append(lines, fmt.Sprintf("%s has been getting %s each second since %s. The table has its mean rate.", t.Topic, human.Bytes(present), When{model.Known(since)}))
+		switch differByHalf := planned > 0 && mean > 0 && max(mean, lastDay) >= 1.5*min(mean, lastDay); {
+		case since != model.Forever && present >= 1.5*planned:
+			lines = append(lines, fmt.Sprintf("%s has been getting %s each second since %s. The plan does not assume that this surge lasts.",
+				t.Topic, human.Bytes(present), When{model.Known(since)}))
+		case differByHalf:
+			lines = append(lines, fmt.Sprintf("%s has got %s each second in the watched part of the last day, and %s on average. The plan goes by the higher.",
+				t.Topic, human.Bytes(lastDay), human.Bytes(mean)))
 		}
 	}
 	return lines
+}
+
+// BeforeAndAfter says in sentences what the topics take now and will need, and whether the volumes hold that.
+func (p Plan) BeforeAndAfter() string {
+	now := totalOf(p.Topics, func(t TopicNeed) total { return t.Now.total() })
+	now.incomplete = now.incomplete || len(p.Topics) == 0
+	sentences := append([]string{"Disk space now: " + now.bytes() + ".", p.verdict()}, p.rateNotes()...)
+	return strings.Join(sentences, " ")
 }
 
 // growsWithoutLimit distinguishes a growth that has no end from one that is unknown.

@@ -220,11 +220,13 @@ func TestCheckLogsInAsItsConnectionDid(t *testing.T) {
 			t.Errorf("secured %t: %v: %s", secured, err, encoded)
 		}
 
+		// With --from, the command asks the exporter to add the login option.
+		encoded, err = json.Marshal(c)
 		var fromExporter answers.Check
 		var remote strings.Builder
-		err = errors.Join(json.Unmarshal(encoded, &fromExporter), fromExporter.Summary(&remote, noon), fromExporter.Table(&remote))
+		err = errors.Join(err, json.Unmarshal(encoded, &fromExporter), fromExporter.Summary(&remote, noon), fromExporter.Table(&remote))
 		if err != nil || remote.String() != out.String() {
-			t.Errorf("secured %t: %v; with --from, the text is:\n%s", secured, err, &remote)
+			t.Errorf("secured %t: %v; with --from, the text is:\n%s\nwant:\n%s", secured, err, &remote, &out)
 		}
 	}
 }

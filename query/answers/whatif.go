@@ -1,6 +1,7 @@
 package answers
 
 import (
+	"cmp"
 	"slices"
 
 	"kafka-retention-exporter/advice"
@@ -10,7 +11,7 @@ import (
 
 // WhatIf is the result of the whatif command.
 type WhatIf struct {
-	// Exit is the command's exit code: 0 if the change is safe, 1 if a group would lose records, and 2 if that is unknown.
+	// Exit is the command's exit code: 0 if the change is safe, 1 if a group would lose records, now or in the given outage, and 2 if that is unknown.
 	Exit int `json:"exit"`
 	// Topics has the effect on each topic.
 	Topics []Outcome `json:"topics"`
@@ -33,6 +34,8 @@ type Outcome struct {
 	Pending []Loss `json:"pending,omitempty"`
 	// Smallest has the smallest limits that are enough for all groups.
 	Smallest Smallest `json:"smallest_safe"`
+	// Survives is the outage that the readers survive. It is absent if no group is expected to read the topic.
+	Survives *Survival `json:"survives,omitempty"`
 	// Unsure says which information is missing. Unless it is empty, `safe` is not reliable.
 	Unsure []string `json:"unsure"`
 	// Disk is the disk space that the next retention check would free.
@@ -43,6 +46,16 @@ type Outcome struct {
 	Notes []string `json:"notes,omitempty"`
 	// NotFound is true if the brokers say that the topic does not exist.
 	NotFound bool `json:"not_found,omitempty"`
+}
+
+// Survival is the longest outage without a loss that may follow the usual lag of a topic's readers.
+type Survival struct {
+	// BeforeMs is that time under the present config, where -1 is unlimited.
+	BeforeMs Number `json:"before_ms"`
+	// AfterMs is that time after the change, where -1 is unlimited.
+	AfterMs Number `json:"after_ms"`
+	// TooShortForMs is the outage that was asked about, if `after_ms` is less.
+	TooShortForMs int64 `json:"too_short_for_ms,omitempty"`
 }
 
 // RetentionCheck is the predicted effect of the next retention check on one partition.
@@ -136,7 +149,7 @@ func NewWhatIf(outcomes []advice.Outcome, factor float64) WhatIf {
 func (a *WhatIf) add(o Outcome) {
 	a.Topics = append(a.Topics, o)
 	switch {
-	case slices.ContainsFunc(o.Losing, Loss.isOfReader):
+	case slices.ContainsFunc(o.Losing, Loss.isOfReader), o.isTooShort():
 		a.Exit = ExitRisk
 	case len(o.Unsure) > 0 && a.Exit == ExitSafe:
 		a.Exit = ExitUnsure
@@ -159,6 +172,27 @@ func (a WhatIf) AllowingNewTopics() WhatIf {
 	return out
 }
 
+// Surviving returns the result in which the readers must also survive an outage after the change. An outage of 0 asks for nothing.
+func (a WhatIf) Surviving(outage model.Millis) WhatIf {
+	if outage == 0 {
+		return a
+	}
+	out := WhatIf{Topics: []Outcome{}}
+	for _, o := range a.Topics {
+		switch survives := cmp.Or(o.Survives, &Survival{}); {
+		case o.NotFound, o.Survives == nil && len(o.Safe) == 0:
+		case !survives.AfterMs.IsKnown():
+			o.Unsure = append(slices.Clip(o.Unsure), "topic "+o.Topic+": the outage that its readers survive is unknown")
+		case 0 <= survives.AfterMs.Or(0) && survives.AfterMs.Or(0) < int64(outage):
+			o.Survives = &Survival{survives.BeforeMs, survives.AfterMs, int64(outage)}
+		}
+		out.add(o)
+	}
+	return out
+}
+
+func (o Outcome) isTooShort() bool { return o.Survives != nil && o.Survives.TooShortForMs > 0 }
+
 // isNew reports whether AllowingNewTopics has accepted that the topic does not exist.
 func (o Outcome) isNew() bool { return o.NotFound && len(o.Unsure) == 0 }
 
@@ -170,6 +204,9 @@ func outcomeOf(o advice.Outcome, factor float64) Outcome {
 			Factor: factor, RetentionMs: number(o.Smallest.RetentionMs), RetentionBytes: number(o.Smallest.RetentionBytes),
 			LargestLagMs: int64(o.Smallest.Lag.Time), Group: o.Smallest.Lag.Group, Reasons: o.Smallest.Reasons,
 		},
+	}
+	if o.Survival.HasReaders {
+		out.Survives = &Survival{BeforeMs: LimitedTime(o.Survival.Before), AfterMs: LimitedTime(o.Survival.After)}
 	}
 	for _, c := range o.Changes {
 		out.Changes = append(out.Changes, c.String())

@@ -35,6 +35,7 @@ func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 		p.section()
 		o.writeCures(p)
 		p.linef("Safe: %s", cmp.Or(human.List(o.Safe, maxNames), "no group"))
+		o.writeSurvival(p)
 		var deadlines []string
 		for _, losses := range lossesByGroup(o.Pending) {
 			deadlines = append(deadlines, losses[0].Group+" within "+losses[0].At.timeLeft(now))
@@ -52,7 +53,13 @@ func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 		}
 	}
 	writeNewTopics(p, human.List(newTopics, maxNames))
-	return p.finish(a.verdict())
+	return p.finish(a.Verdict())
+}
+
+func (o Outcome) writeSurvival(p *printer) {
+	if s := o.Survives; s != nil {
+		p.linef("Outage that its readers survive: %s now, and %s after the change.", s.BeforeMs.duration(), s.AfterMs.duration())
+	}
 }
 
 // writeCures says what clears the losses of the groups that must read. Any other loss has its line in Unsure.
@@ -92,13 +99,13 @@ func writeNewTopics(p *printer, names string) {
 // outcomeKind is what topics share if one stands for all.
 type outcomeKind struct {
 	losing, pending, unsure, notes string
-	empties                        bool
+	empties, isTooShort            bool
 }
 
 func (o Outcome) kind() outcomeKind {
 	groups := func(losses []Loss) string { return fmt.Sprintf("%q", distinct(losses, Loss.who)) }
 	kinds := func(messages []string) string { return fmt.Sprintf("%q", distinct(messages, kindOfMessage)) }
-	return outcomeKind{groups(o.Losing), groups(o.Pending), kinds(o.Unsure), kinds(o.Notes), o.Empties}
+	return outcomeKind{groups(o.Losing), groups(o.Pending), kinds(o.Unsure), kinds(o.Notes), o.Empties, o.isTooShort()}
 }
 
 // Table writes every partition and group, with exact offsets, times and sizes.
@@ -121,6 +128,7 @@ func (a WhatIf) Table(w io.Writer) error {
 		}
 		p.table([]string{"LOSES", "PARTITION", "OFFSETS", "RECORDS AT MOST", "BYTES", "UP TO RECORD TIME", "WHEN (UTC)"}, rows)
 		p.linef("Safe: %s", cmp.Or(strings.Join(o.Safe, ", "), "no group"))
+		o.writeSurvival(p)
 		for _, l := range o.Pending {
 			p.linef("  %s must read partition %d up to offset %d by %s UTC", l.Group, l.Partition, l.To-1, l.At)
 		}
@@ -128,7 +136,7 @@ func (a WhatIf) Table(w io.Writer) error {
 		o.Smallest.write(p, fmt.Sprintf("%d ms", o.Smallest.LargestLagMs))
 	}
 	writeNewTopics(p, strings.Join(newTopics, ", "))
-	return p.finish(a.verdict())
+	return p.finish(a.Verdict())
 }
 
 func (o Outcome) firstLoss() model.Instant {
@@ -269,8 +277,8 @@ func (s Smallest) write(p *printer, lag string) {
 	p.linef("Add more if a stopped consumer may take longer to come back.")
 }
 
-// verdict returns the summary line.
-func (a WhatIf) verdict() string {
+// Verdict returns the summary line.
+func (a WhatIf) Verdict() string {
 	groups := map[string]bool{}
 	topics := slices.DeleteFunc(slices.Clone(a.Topics), func(o Outcome) bool { return !slices.ContainsFunc(o.Losing, Loss.isOfReader) })
 	for _, o := range topics {
@@ -280,10 +288,15 @@ func (a WhatIf) verdict() string {
 			}
 		}
 	}
+	tooShort := slices.DeleteFunc(slices.Clone(a.Topics), func(o Outcome) bool { return !o.isTooShort() })
 	text := "No group would lose records."
 	switch {
 	case len(groups) > 0:
 		text = fmt.Sprintf("%s would lose records on %s.", human.Count(len(groups), "group"), human.Count(len(topics), "topic"))
+	case len(tooShort) > 0:
+		outage := human.Duration(model.Millis(tooShort[0].Survives.TooShortForMs))
+		text = "No group would lose records now, but the readers of " + human.Names(tooShort, "topic", func(o Outcome) string { return o.Topic }) +
+			" would in an outage of " + outage + "."
 	case a.Exit == ExitUnsure:
 		text = "Cannot tell whether a group would lose records."
 	}

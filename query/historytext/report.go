@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/engine/history"
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -37,9 +38,9 @@ func ReportOf(v *view.View, group string) Report {
 // RangesPath returns the URL of a group's loss records, relative to the status page.
 func RangesPath(group string) string { return "api/v1/losses?group=" + url.QueryEscape(group) }
 
-// Summary returns the sentences that follow the entries: the totals, and what they or the entries may lack.
+// Summary returns the sentences that follow the entries: the last incident, the totals, and what they or the entries may lack.
 func (r Report) Summary() (sentences []string) {
-	sentences = totalsText(r.Totals)
+	sentences = append(r.incidentText(), totalsText(r.Totals)...)
 	if r.TotalsIncomplete {
 		sentences = append(sentences, "The totals may be too low, because the exporter had too many loss records to keep.")
 	}
@@ -55,10 +56,25 @@ func (r Report) Summary() (sentences []string) {
 	return sentences
 }
 
-func totalsText(t history.Totals) (sentences []string) {
-	if t.Topics == 0 {
-		return []string{"The exporter knows of no record that it has missed."}
+// incidentText gives the duration and the cause of the last incident.
+func (r Report) incidentText() (sentences []string) {
+	all := r.view.History.Incidents(r.History)
+	if len(all) == 0 || all[len(all)-1].IsInexact {
+		return nil
 	}
+	last := all[len(all)-1]
+	text := "Its last incident lasted " + human.Duration(last.Ended.Sub(last.Began))
+	if last.Ended == model.Forever {
+		text = "Its present incident began at " + Time(last.Began)
+	}
+	if cause := wording.Cause(last.Cause); cause != "" {
+		text += ", with the cause \"" + cause + "\""
+	}
+	return []string{text + "."}
+}
+
+// MissedText continues "It" with the records that a group has missed. The totals must have a topic.
+func MissedText(t history.Totals) string {
 	var clauses []string
 	switch {
 	case t.IsEstimate:
@@ -75,7 +91,14 @@ func totalsText(t history.Totals) (sentences []string) {
 	case t.InDoubt > 0:
 		clauses = append(clauses, "may have missed up to "+human.Count(t.InDoubt, "record"))
 	}
-	sentences = []string{"In total, on " + human.Count(t.Topics, "topic") + ", it " + strings.Join(clauses, ", and ") + "."}
+	return strings.Join(clauses, ", and ")
+}
+
+func totalsText(t history.Totals) (sentences []string) {
+	if t.Topics == 0 {
+		return []string{"The exporter knows of no record that it has missed."}
+	}
+	sentences = []string{"In total, on " + human.Count(t.Topics, "topic") + ", it " + MissedText(t) + "."}
 	if t.Readable > 0 {
 		sentences = append(sentences, "Up to "+human.Int(t.Readable)+" of them can still be read.")
 	}

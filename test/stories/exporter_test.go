@@ -221,13 +221,17 @@ func (e *exporter) status() error {
 	return nil
 }
 
-// plan does what plan --from does.
-func (e *exporter) plan() error {
+// plan does what plan --from does. Each argument is a value of --set.
+func (e *exporter) plan(settings []string) error {
 	if e.engine == nil || e.engine.Last().Report == nil {
 		return errors.New("the exporter has not polled")
 	}
+	changes, err := query.ParseChanges(settings)
+	if err != nil {
+		return err
+	}
 	var text strings.Builder
-	err := query.Plan(e.engine.Last(), e.now(), nil, 0, nil, 0).Summary(&text, e.now())
+	err = query.Plan(e.engine.Last(), e.now(), query.Filter{}, 0, changes, 0).Summary(&text, e.now())
 	sections := strings.Split(strings.TrimSpace(text.String()), "\n\n")
 	for line := range strings.Lines(strings.Join(sections[2:], "\n")) {
 		e.out.addf("plan: %s", strings.TrimSpace(line))

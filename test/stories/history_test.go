@@ -10,7 +10,6 @@ import (
 
 	"kafka-retention-exporter/engine"
 	grouphistory "kafka-retention-exporter/engine/history"
-	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/exporter/alertlog"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/internal/shell"
@@ -21,8 +20,7 @@ import (
 )
 
 func (s *story) historyOf(group string) historytext.Report {
-	state := view.NewState(0).With(s.exporter.engine.Last())
-	return historytext.ReportOf(new(view.Cache).At(state, view.Freshness{Now: s.Now, MaxAge: engine.MaxAge(s.Poll)}), group)
+	return historytext.ReportOf(s.view(), group)
 }
 
 // storyTime returns an instant as the time since the story began.
@@ -35,8 +33,7 @@ func (s *story) printHistory(args []string) error {
 	report := s.historyOf(args[0])
 	s.out.addf("history of %s:", args[0])
 	for i := range report.Entries {
-		e := &report.Entries[i]
-		s.out.lines = append(s.out.lines, fmt.Sprintf(">   %s %s", s.storyTime(e.At), historytext.Of(e)))
+		s.out.lines = append(s.out.lines, fmt.Sprintf(">   %s %s", s.storyTime(report.Entries[i].At), report.Text(i)))
 	}
 	s.out.lines = append(s.out.lines, ">   "+strings.Join(report.Summary(), " "))
 	return nil

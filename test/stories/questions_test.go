@@ -71,7 +71,7 @@ func (s *story) printWhatIf(args []string) error {
 }
 
 func (s *story) planOutage(outage model.Millis) answers.OutagePlan {
-	return query.PlanOutage(s.exporter.engine.Last(), s.Now, nil, outage.Duration(), advice.PlanHorizon.Duration())
+	return query.PlanOutage(s.exporter.engine.Last(), s.Now, query.Filter{}, outage.Duration(), advice.PlanHorizon.Duration())
 }
 
 func (s *story) printOutage(args []string) error {

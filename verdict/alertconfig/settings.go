@@ -109,12 +109,17 @@ func (s Settings) For(group, topic string) Match {
 		Page: statedPage, HasOwnPage: page != nil,
 		Used:    valueOr(s.deciding(KeyUsed, group, topic).Used, general.Used),
 		Highest: s.deciding(KeySeverity, group, topic).Severity,
-		Owner:   s.owner(group, topic),
+		Owner:   s.ownerIn(s.deciding(KeyOwner, group, topic), group, topic),
 	}
 }
 
-func (s Settings) owner(group, topic string) string {
-	e := s.deciding(KeyOwner, group, topic)
+// TopicOwner returns the owner in the first entry that matches a topic and names no group, or "".
+func (s Settings) TopicOwner(topic string) string {
+	e := s.first("", topic, func(e *entry) bool { return e.Group == "" && e.Topic != "" && e.Owner != "" })
+	return s.ownerIn(e, "", topic)
+}
+
+func (s Settings) ownerIn(e *entry, group, topic string) string {
 	if e.owner == nil {
 		return e.Owner
 	}

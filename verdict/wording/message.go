@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/verdict"
 )
@@ -82,6 +83,8 @@ func eventOf(d *verdict.Decision) string {
 		return "may lose its offsets on this topic"
 	case d.Risk == verdict.OffsetsExpire:
 		return "will lose its offsets on this topic"
+	case d.Risk == verdict.Late && d.Threat.WaitedOver > 0:
+		return "is over " + human.Words(d.Threat.WaitedOver) + " behind on this topic"
 	case d.Risk == verdict.Late:
 		return "is late on this topic"
 	case d.Risk == verdict.Tombstones:

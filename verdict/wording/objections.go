@@ -62,7 +62,7 @@ var objectionTexts = [objection.Kinds]struct{ clause, cure string }{
 	objection.Unverified:      {"DETAIL", ""},
 	objection.Absent:          {"the unread records of GROUPS are left out, because the offsets have expired or were deleted", ""},
 	objection.Joining:         {"the members of GROUPS have not committed yet", ""},
-	objection.Settling:        {"another objection has ended within the last DETAIL", ""},
+	objection.Settling:        {"another objection has only just ended, so it must wait until DETAIL", ""},
 }
 
 // Objection is the text for all groups that have one kind of objection with the same evidence.

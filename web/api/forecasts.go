@@ -168,6 +168,7 @@ func (s *Server) ServeForecasts(w http.ResponseWriter, req *http.Request) {
 		return
 	}
 	v := s.View()
+	only.Filter = only.In(v.Last())
 	lists := jsonstream.Lists{"verdicts": jsonstream.Items(verdictsJSON(v, only)), "pairs": jsonstream.Items(pairsJSON(v, only))}
 	httpcache.Stream(w, req, contentType, func(to io.Writer) error { return jsonstream.Encode(to, reportJSON(v, only), lists) })
 }

@@ -2,7 +2,6 @@ package api
 
 import (
 	"errors"
-	"io"
 	"net/http"
 
 	"kafka-retention-exporter/engine"
@@ -14,13 +13,14 @@ import (
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/unread"
-	"kafka-retention-exporter/web/httpcache"
 )
 
 // jsonHistory is the body of /api/v1/history.
 type jsonHistory struct {
 	// Part is present if the exporter watches only a part of the cluster.
 	Part *jsonPart `json:"part,omitempty"`
+	// Cluster is the value of --cluster.name, or else the cluster's ID.
+	Cluster string `json:"cluster"`
 	// Group is the group's ID.
 	Group string `json:"consumergroup"`
 	// Entries has the events, the oldest first.
@@ -29,7 +29,7 @@ type jsonHistory struct {
 	Incomplete bool `json:"incomplete,omitempty"`
 	// Totals sums up the group's loss records.
 	Totals jsonTotals `json:"totals"`
-	// Summary gives the totals in sentences, and says what the history lacks.
+	// Summary gives the last incident and the totals in sentences, and says what the history lacks.
 	Summary []string `json:"summary"`
 }
 
@@ -111,10 +111,7 @@ func (s *Server) ServeHistory(w http.ResponseWriter, req *http.Request) {
 	case len(report.Entries) == 0 && !report.HasRanges && !watches(v, group):
 		http.Error(w, "this exporter has no history of the group "+human.ShellQuote(group)+", and does not watch it", http.StatusNotFound)
 	case asMarkdown:
-		httpcache.ServeUncached(w, req, http.StatusOK, "text/markdown; charset=utf-8", func(to io.Writer) error {
-			_, err := io.WriteString(to, report.Markdown())
-			return err
-		})
+		respondWithMarkdown(w, req, report.Markdown())
 	default:
 		respond(w, req, historyJSON(report, v))
 	}
@@ -128,12 +125,7 @@ func historyParams(req *http.Request) (group string, asMarkdown bool, err error)
 	if params.Get("group") == "" {
 		return "", false, errors.New("group is missing")
 	}
-	asMarkdown, err = param(params, "format", false, func(format string) (bool, error) {
-		if format != "json" && format != "markdown" {
-			return false, errors.New("must be json or markdown")
-		}
-		return format == "markdown", nil
-	})
+	asMarkdown, err = wantsMarkdown(params)
 	return params.Get("group"), asMarkdown, err
 }
 
@@ -150,18 +142,18 @@ func watches(v *view.View, group string) bool {
 func historyJSON(r historytext.Report, v *view.View) jsonHistory {
 	t := r.Totals
 	body := jsonHistory{
-		Part: partJSON(v.Part), Group: view.LabelValue(r.Group), Entries: []jsonEntry{}, Incomplete: r.Incomplete, Summary: r.Summary(),
+		Part: partJSON(v.Part), Cluster: v.ClusterName(), Group: view.LabelValue(r.Group), Entries: []jsonEntry{}, Incomplete: r.Incomplete, Summary: r.Summary(),
 		Totals: jsonTotals{t.Deleted, t.IsEstimate, t.Skipped, t.InDoubt, t.Readable, t.Topics, t.Growing, r.TotalsIncomplete},
 	}
 	for i := range r.Entries {
-		body.Entries = append(body.Entries, entryJSON(&r.Entries[i]))
+		body.Entries = append(body.Entries, entryJSON(&r.Entries[i], r.Text(i).String()))
 	}
 	return body
 }
 
-func entryJSON(e *history.Entry) jsonEntry {
+func entryJSON(e *history.Entry, text string) jsonEntry {
 	out := jsonEntry{
-		Kind: e.Kind, At: instantJSON(e.At), OrEarlier: e.OrEarlier, Text: historytext.Of(e).String(),
+		Kind: e.Kind, At: instantJSON(e.At), OrEarlier: e.OrEarlier, Text: text,
 		Topics: e.Topics.Count, Names: view.Truncate(e.Topics.Names).Names, Count: e.Count,
 		Alert: e.Alert, Cause: e.Cause, Owner: e.Owner, StillStopped: e.StillStopped, GroupIsGone: e.GroupIsGone, ByProtect: e.ByProtect,
 	}

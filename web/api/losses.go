@@ -11,9 +11,9 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/query/selector"
 	"kafka-retention-exporter/verdict/wording"
 	"kafka-retention-exporter/web/httpcache"
-	"kafka-retention-exporter/web/search"
 )
 
 // jsonLosses is the body of /api/v1/losses.
@@ -141,17 +141,15 @@ type jsonSkipped struct {
 
 // ServeLosses lists the loss records, optionally those of some groups, topics or owners, or those that a search finds.
 func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
-	params, err := readParams(req, nil, []string{"group", "topic", "owner", "q"})
+	params, err := readParams(req, nil, selector.Params())
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
 	v := s.View()
-	topics := model.Select(params["topic"]...)
-	named := v.SelectLosses(model.Select(params["group"]...), topics, ownersIn(params))
-	words := search.Parse(params["q"])
-	losses := slices.DeleteFunc(named, func(r *losses.Record) bool { return !words.Finds(r.Group, r.Topic) })
-	body := jsonLosses{Part: partJSON(v.Part), Losses: []jsonLoss{}, Incomplete: v.LossesIncomplete(topics)}
+	choice := selector.Parse(params).In(v.Last())
+	losses := slices.DeleteFunc(v.Losses("", ""), func(r *losses.Record) bool { return !choice.HasReader(r.Group, r.Topic) })
+	body := jsonLosses{Part: partJSON(v.Part), Losses: []jsonLoss{}, Incomplete: v.LossesIncomplete(choice.Topics)}
 	for _, plan := range v.RewindPlans(losses) {
 		body.Rewinds = append(body.Rewinds, jsonRewind{view.LabelValue(plan.Group), wording.RewindCommand(plan), len(plan.Gaps) > 0})
 	}

@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/query/report"
 	"kafka-retention-exporter/web/api"
 )
 
@@ -68,7 +69,7 @@ func body[T any]() []reflect.Type { return []reflect.Type{reflect.TypeFor[T]()} 
 func routes() []route {
 	groups := repeatable("group", "Selects the groups with these exact names.")
 	topics := repeatable("topic", "Selects the topics with these exact names.")
-	owners := repeatable("owner", "Selects the groups and topics to which the overrides give one of these owners.")
+	owners := repeatable("owner", "Selects the groups to which the overrides give one of these owners, and the topics that they read or that have that owner.")
 	search := repeatable("q", "Every word of a value must occur in the name of the group or the topic, in any case.")
 	oneGroup := required("group", "The exact name of the group.")
 	set := repeatable("set", "A topic config to assume, such as `retention.ms=7d`. One value may have several, separated by commas.")
@@ -81,13 +82,15 @@ func routes() []route {
 		topics,
 		repeatable("topic.include", "Selects the topics that match a regular expression, beside those of `topic`."),
 		repeatable("topic.exclude", "Leaves out the topics that match a regular expression."),
-		owners,
+		owners, search,
 	}
+	topicFilters := slices.DeleteFunc(slices.Clone(filters), func(p parameter) bool { return !slices.Contains(query.TopicFilterParams(), p.Name) })
+	format := optional("format", "The format of the answer.", "json", "markdown").withDefault("json")
 	return []route{
 		{
 			name: "forecasts", summary: "The verdict on each group and topic, and the forecast for each pair.", bodies: body[api.ForecastsBody](),
 			parameters: slices.Concat(filters, []parameter{
-				search, repeatable("severity", "Selects the verdicts of these severities, with all their pairs.", "critical", "warning", "info", "none"),
+				repeatable("severity", "Selects the verdicts of these severities, with all their pairs.", "critical", "warning", "info", "none"),
 			}),
 		},
 		{
@@ -96,8 +99,13 @@ func routes() []route {
 		},
 		{
 			name: "history", summary: "What has happened to one group.", bodies: body[api.HistoryBody](), hasMarkdown: true,
-			parameters: []parameter{oneGroup, optional("format", "The format of the answer.", "json", "markdown").withDefault("json")},
+			parameters: []parameter{oneGroup, format},
 			notFound:   "The exporter has no history of the group, and does not watch it.",
+		},
+		{
+			name: "report", summary: "A period of some groups and topics, as `report` prints it.", bodies: body[report.Report](), hasMarkdown: true,
+			parameters: []parameter{groups, topics, owners, search, format, optional("since", "The length of the period, at most `30d`.").withDefault(report.DefaultPeriod)},
+			notFound:   "No group or topic matches the filters.",
 		},
 		{
 			name: "recovery", summary: "The plan that `recover` carries out for one group, computed from the last poll.", bodies: body[answers.Recovery](),
@@ -117,24 +125,26 @@ func routes() []route {
 			name: "check", summary: "The groups at risk, as `check --output=json` prints them.", bodies: body[answers.Check](),
 			parameters: slices.Concat(filters, []parameter{
 				optional("within", "A loss within this time, such as `6h`, counts as a risk. Without it, a loss within 24 hours counts, and so does any critical verdict."),
+				optional("login", "With `true`, each command has `--command-config admin.properties` if the exporter uses TLS or SASL.", "true", "false"),
 			}),
 		},
 		{
 			name: "whatif", summary: "What a change of a topic's config would delete, as `whatif --output=json` prints it.", bodies: body[answers.WhatIf](),
 			parameters: []parameter{
 				required("topic", "The exact name of the topic."), set, acceptLoss,
+				optional("outage", "The readers must survive an outage of this length after the change, such as `1d`."),
 				optional("factor", "The smallest safe retention is this multiple of the largest lag.").withDefault(strconv.FormatFloat(query.DefaultFactor, 'f', -1, 64)),
 			},
 		},
 		{
 			name: "plan", summary: "The disk space that topics will use or, with `outage`, the retention that they need, as `plan --output=json` prints it.",
 			bodies: slices.Concat(body[answers.Plan](), body[answers.OutagePlan]()),
-			parameters: []parameter{
-				topics, set,
+			parameters: slices.Concat(topicFilters, []parameter{
+				set,
 				optional("rate", "The write rate per partition, in bytes per second, such as `10MB`. Without it, the measured rate applies."),
 				optional("within", "A volume that fills up within this time counts as a risk.").withDefault(human.Duration(advice.PlanHorizon)),
 				optional("outage", "For how long the readers stop, such as `3d`. It cannot be combined with `set` or `rate`."),
-			},
+			}),
 		},
 		{name: "openapi.json", summary: "This file."},
 	}

@@ -27,6 +27,7 @@ var schemaNames = map[string]string{
 	"answers.RollbackJSON": "RollbackOutput", "answers.restoredJSON": "RollbackOutcome",
 	"api.jsonReport": "Forecasts", "api.jsonUnknown": "UnknownGroup", "api.jsonProblem": "PollProblem",
 	"api.jsonLoss": "LossRecord", "api.jsonRewind": "GroupRewind", "api.jsonEntry": "HistoryEntry", "api.jsonTotals": "HistoryTotals",
+	"report.Alert": "ReportAlert", "report.Incident": "ReportIncident", "report.Group": "ReportGroup", "report.Topic": "ReportTopic",
 	"query.Limit": "ExtendedLimit", "query.Note": "ProtectNote", "query.Problem": "ProtectProblem",
 }
 

@@ -79,6 +79,7 @@ func checkAnswers(t *testing.T, file *openapitest.File, r *exportertest.Rig) {
 	t.Helper()
 	paths := []string{
 		"openapi.json", "forecasts", "losses", "check", "check?within=7d", "rollback", "rollback?topic=missing", "plan", "plan?outage=3d",
+		"report", "report?format=markdown", "report?owner=missing",
 		"whatif?topic=orders&set=retention.ms=5400000", "whatif?topic=orders&set=cleanup.policy=compact", "whatif?topic=missing",
 	}
 	for _, group := range []string{"billing", "reports", "stream-job", "skipped", "expiring", "missing"} {

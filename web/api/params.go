@@ -13,9 +13,9 @@ import (
 	"kafka-retention-exporter/internal/input"
 )
 
-// selector matches the names of filters and topic configs. A route that ignored one would describe
+// filterName matches the names of filters and topic configs. A route that ignored one would describe
 // other pairs or settings than the client expects.
-var selector = regexp.MustCompile(`^(topic|group|consumergroup|partition|set)$|^(topic|group|retention|segment|cleanup|file\.delete|message\.timestamp)\.`)
+var filterName = regexp.MustCompile(`^(topic|group|consumergroup|partition|set)$|^(topic|group|retention|segment|cleanup|file\.delete|message\.timestamp)\.`)
 
 // readParams parses a query string for a route that takes the given parameters. It rejects a
 // parameter if ignoring it would give a misleading result. Others are left alone, because
@@ -25,7 +25,7 @@ func readParams(req *http.Request, single, repeatable []string) (url.Values, err
 	isOurs := func(param string) bool {
 		name, _, _ := strings.Cut(param, "=")
 		closest := input.Closest(name, known) // a typo keeps the first letter: "date" is not "rate"
-		return selector.MatchString(name) || closest != "" && strings.HasPrefix(strings.ToLower(strings.TrimLeft(name, "-")), closest[:1])
+		return filterName.MatchString(name) || closest != "" && strings.HasPrefix(strings.ToLower(strings.TrimLeft(name, "-")), closest[:1])
 	}
 	for param := range strings.SplitSeq(req.URL.RawQuery, "&") {
 		if _, err := url.ParseQuery(param); err != nil && slices.ContainsFunc(strings.Split(param, ";"), isOurs) {

@@ -49,7 +49,7 @@ func TestRejectedParametersAreNamed(t *testing.T) {
 			"check?group.inclde=a":       "unknown parameter group.inclde",
 			"plan?rate=1e30":             "rate: ",
 			"plan?topic=orders;rate=1":   "separate parameters with &",
-			"losses?consumergroup=a":     "this route takes group, topic",
+			"losses?consumergroup=a":     "this route takes owner, group, topic, q",
 			"forecasts?urgency=lost":     "use severity",
 			"forecasts?severty=critical": "unknown parameter severty",
 			"forecasts?consumergroup=a":  "unknown parameter consumergroup",

@@ -30,12 +30,12 @@ func (s *Server) ServeCheck(w http.ResponseWriter, req *http.Request) {
 
 // ServeWhatIf reports what a config change would delete.
 func (s *Server) ServeWhatIf(w http.ResponseWriter, req *http.Request) {
-	s.serveQuery(w, req, s.whatIf, []string{"topic", "factor"}, []string{"set", "accept_loss"})
+	s.serveQuery(w, req, s.whatIf, []string{"topic", "factor", "outage"}, []string{"set", "accept_loss"})
 }
 
 // ServePlan reports the disk space that logs need in the steady state, or the retentions that an outage needs.
 func (s *Server) ServePlan(w http.ResponseWriter, req *http.Request) {
-	s.serveQuery(w, req, s.plan, []string{"rate", "within", "outage"}, []string{"topic", "set"})
+	s.serveQuery(w, req, s.plan, []string{"rate", "within", "outage"}, append(query.TopicFilterParams(), "set"))
 }
 
 // queryFunc computes a response body. An error means that a parameter is invalid.
@@ -61,7 +61,7 @@ func respond(w http.ResponseWriter, req *http.Request, body any) {
 }
 
 func (s *Server) check(req *http.Request) (none answers.CheckStream, err error) {
-	params, err := readParams(req, []string{"within", "login"}, append(query.FilterParams(), "owner"))
+	params, err := readParams(req, []string{"within", "login"}, query.FilterParams())
 	if err != nil {
 		return none, err
 	}
@@ -77,11 +77,7 @@ func (s *Server) check(req *http.Request) (none answers.CheckStream, err error) 
 	if err != nil {
 		return none, err
 	}
-	v := s.View()
-	if owners := ownersIn(params); len(owners) > 0 {
-		filter = query.OwnedBy(filter, owners, v.LastVerdicts(), v.Losses("", ""), v.Owner)
-	}
-	return query.Check(v.Judged(), s.Now(), within, filter, addsLogin), nil
+	return query.Check(s.View().Judged(), s.Now(), within, filter, addsLogin), nil
 }
 
 func (s *Server) whatIf(ctx context.Context, v *view.View, params url.Values) (any, error) {
@@ -97,9 +93,13 @@ func (s *Server) whatIf(ctx context.Context, v *view.View, params url.Values) (a
 	if err != nil {
 		return nil, err
 	}
+	outage, err := param(params, "outage", 0, input.Outage)
+	if err != nil {
+		return nil, err
+	}
 	question := advice.Question{Topic: topic, Changes: changes, Factor: factor, AcceptLoss: params["accept_loss"]}
 	outcome := query.WhatIf(ctx, v.Fresh(), s.Now(), s.Logs, question)
-	return answers.NewWhatIf([]advice.Outcome{outcome}, factor), nil
+	return answers.NewWhatIf([]advice.Outcome{outcome}, factor).Surviving(model.MillisOf(outage)), nil
 }
 
 func (s *Server) plan(_ context.Context, v *view.View, params url.Values) (any, error) {
@@ -115,15 +115,18 @@ func (s *Server) plan(_ context.Context, v *view.View, params url.Values) (any, 
 	if err != nil {
 		return nil, err
 	}
-	topics := model.Select(params["topic"]...)
+	filter, err := query.ParseFilter(params)
+	if err != nil {
+		return nil, err
+	}
 	switch outage, err := param(params, "outage", 0, input.Outage); {
 	case err != nil:
 		return nil, err
 	case outage == 0:
-		return query.Plan(v.Fresh(), s.Now(), topics, rate, changes, within), nil
+		return query.Plan(v.Fresh(), s.Now(), filter, rate, changes, within), nil
 	case len(changes) > 0 || rate != 0:
 		return nil, query.ErrOutageWithAssumptions
 	default:
-		return query.PlanOutage(v.Fresh(), s.Now(), topics, outage, within), nil
+		return query.PlanOutage(v.Fresh(), s.Now(), filter, outage, within), nil
 	}
 }

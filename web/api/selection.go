@@ -10,12 +10,10 @@ import (
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/input"
-	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
-	"kafka-retention-exporter/web/search"
 )
 
 // noSeverity is the severity of a verdict without an alert.
@@ -25,8 +23,7 @@ const noSeverity = "none"
 type selection struct {
 	query.Filter
 	// An empty list selects all.
-	severities, owners []string
-	search             search.Search
+	severities []string
 }
 
 func readSelection(req *http.Request) (s selection, err error) {
@@ -34,7 +31,7 @@ func readSelection(req *http.Request) (s selection, err error) {
 	if slices.ContainsFunc(req.URL.Query()["urgency"], func(value string) bool { return value != "" }) {
 		return s, errors.New("urgency: this parameter does not exist; use severity, which is critical, warning, info or none")
 	}
-	params, err := readParams(req, nil, append(query.FilterParams(), "severity", "owner", "q"))
+	params, err := readParams(req, nil, append(query.FilterParams(), "severity"))
 	if err != nil {
 		return s, err
 	}
@@ -42,8 +39,6 @@ func readSelection(req *http.Request) (s selection, err error) {
 	if err != nil {
 		return s, err
 	}
-	s.owners = ownersIn(params)
-	s.search = search.Parse(params["q"])
 	s.Filter, err = query.ParseFilter(params)
 	return s, err
 }
@@ -62,16 +57,10 @@ func choices(params url.Values, name string, options ...string) (chosen []string
 	return chosen, nil
 }
 
-// ownersIn returns the owners that the parameters name. Empty values are ignored.
-func ownersIn(params url.Values) model.Selection { return model.Select(params["owner"]...) }
-
 // subject reports whether a group and topic are selected by their names, their owner and the severity of their verdict.
 // Names are matched as the response has them. An empty topic is unknown, and may be any.
 func (s selection) subject(v *view.View, group, topic string) bool {
-	if !s.SelectsGroup(view.LabelValue(group)) || !s.Selects("", view.LabelValue(topic)) {
-		return false
-	}
-	if !v.IsOwnedBy(s.owners, group, topic) || !s.search.Finds(group, topic) {
+	if !s.SelectsReader(group, topic) {
 		return false
 	}
 	return len(s.severities) == 0 || slices.Contains(s.severities, cmp.Or(string(verdict.SeverityOf(v.Verdicts, group, topic)), noSeverity))
@@ -79,5 +68,5 @@ func (s selection) subject(v *view.View, group, topic string) bool {
 
 // unknownGroup reports whether a group without pairs is selected. It may read any topic, unless it has no committed offset.
 func (s selection) unknownGroup(v *view.View, group string, reason forecast.Reason) bool {
-	return s.subject(v, group, "") && (reason != forecast.NoCommit || s.Topics.Include == nil)
+	return s.subject(v, group, "") && (reason != forecast.NoCommit || s.TopicPatterns.Include == nil && len(s.Topics) == 0)
 }

@@ -113,7 +113,7 @@ func (s section) markdown(name string) ([]byte, error) {
 	return index, err
 }
 
-// resolve converts a link on the named page to a URL. It returns false for a file of the repository that is not
+// resolve converts a link on the named page to a URL. It returns the path and false for a file of the repository that is not
 // served.
 func (s section) resolve(name, link string) (url string, served bool) {
 	if strings.HasPrefix(link, "#") || strings.Contains(link, "://") {
@@ -128,5 +128,5 @@ func (s section) resolve(name, link string) (url string, served bool) {
 			return rootOf(name) + to.route + "/" + file, true
 		}
 	}
-	return "", false
+	return target, false
 }

@@ -11,20 +11,19 @@ import (
 
 // configChange is the data of the template "change", which follows commands that change topic configs.
 type configChange struct {
-	ID      string   // unique on the page
-	Patches []string // the Strimzi form of each command
+	ID string // unique on the page
+	// Patches are alternatives, each with its Strimzi form.
+	Patches []topicconfig.Command
 	// EndsExtension is set if one changes the retention of a topic that protect has extended.
 	EndsExtension bool
 }
 
-// changeOf returns the zero value unless there is a patch. Those that are empty stand for other commands.
-func (s scene) changeOf(id, topic string, changesLimit bool, patches ...string) configChange {
-	patches = slices.DeleteFunc(slices.Clone(patches), func(patch string) bool { return patch == "" })
-	if len(patches) == 0 {
-		return configChange{}
-	}
-	for i, patch := range patches {
-		patches[i] = human.Escape(patch)
+// changeOf returns the zero value unless one of some alternatives has a patch.
+func (s scene) changeOf(id, topic string, alternatives ...topicconfig.Command) configChange {
+	patches := slices.DeleteFunc(slices.Clone(alternatives), func(c topicconfig.Command) bool { return c.Strimzi == "" })
+	changesLimit := false
+	for i := range patches {
+		patches[i].Strimzi, changesLimit = human.Escape(patches[i].Strimzi), changesLimit || patches[i].ChangesLimit
 	}
 	return configChange{id, patches, changesLimit && s.extensions[topic] != nil}
 }
@@ -34,7 +33,7 @@ func patchesOf(id, patches string) configChange {
 	if patches == "" {
 		return configChange{}
 	}
-	return configChange{ID: id, Patches: []string{patches}}
+	return configChange{ID: id, Patches: []topicconfig.Command{{Strimzi: patches}}}
 }
 
 // explanation is the data of the template "text".
@@ -48,5 +47,5 @@ type explanation struct {
 func (s scene) explain(place string, v *verdict.Verdict) explanation {
 	text := wording.OnStatusPage(v.Decision)
 	id, changesLimit := place+"-"+topicID(v.Group, v.Topic).String(), text.Raise != topicconfig.Limits{}
-	return explanation{Text: text, GroupURL: groupURL(v.Group), Change: s.changeOf(id, v.Topic, changesLimit, text.Strimzi)}
+	return explanation{Text: text, GroupURL: groupURL(v.Group), Change: s.changeOf(id, v.Topic, topicconfig.Command{Strimzi: text.Strimzi, ChangesLimit: changesLimit})}
 }

@@ -8,18 +8,17 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/query/selector"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
-	"kafka-retention-exporter/web/search"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // filter selects groups, topics and partitions. Any value of a field matches, and an empty field matches all.
 type filter struct {
-	Searches       model.Selection // Each has words that must all occur in the group or the topic, ignoring case.
-	Groups, Topics model.Selection
-	Owners         model.Selection
-	Causes         model.Selection
-	Severities     model.Selection // of the group; results of severityName
+	selector.Selector
+	Causes     model.Selection
+	Severities model.Selection // of the group; results of severityName
 	// These select partitions. The page offers neither, but links and bookmarks have them.
 	States model.Selection // values of the state label
 	Risks  model.Selection // see hasRisk
@@ -53,12 +52,6 @@ func (f *filter) parameters() []parameter {
 // Any reports whether any condition is set.
 func (f filter) Any() bool {
 	return slices.ContainsFunc(f.parameters(), func(p parameter) bool { return len(*p.values) > 0 })
-}
-
-// isOnlyByTopicName reports whether f has no condition but Searches and Topics.
-func (f filter) isOnlyByTopicName() bool {
-	f.Searches, f.Topics = nil, nil
-	return !f.Any()
 }
 
 // isOnlyBySeverity reports whether f has no condition but Severities.
@@ -108,7 +101,7 @@ func (f filter) groupsOf(s scene) []*row {
 	if f.isOnlyBySeverity() {
 		return s.groups
 	}
-	topics := f.topics(s.topics)
+	topics := f.topics(s.View, s.topics)
 	if len(topics) > 0 && len(f.States)+len(f.Risks) > 0 {
 		topics = f.withPartitions(s.View, topics)
 	}
@@ -123,13 +116,12 @@ func (f filter) groupsOf(s scene) []*row {
 	return groups
 }
 
-// topics returns the topic rows whose names, owner and cause match.
-func (f filter) topics(all []*row) (out []*row) {
-	words := search.Parse(f.Searches)
+// topics returns the topic rows whose names, owner and cause match. A cause also matches by the word that the page shows.
+func (f filter) topics(v *view.View, all []*row) (out []*row) {
+	choice := f.In(v.Last())
 	for _, r := range all {
-		named := f.Groups.Matches(r.Group) && f.Topics.Matches(r.Topic) && words.FindsText(r.searchText)
-		owned := len(f.Owners) == 0 || slices.ContainsFunc(r.owners, f.Owners.Matches)
-		if named && owned && f.Causes.Matches(string(r.Cause)) {
+		hasCause := f.Causes.Matches(string(r.Cause)) || f.Causes.Matches(wording.Cause(r.Cause))
+		if hasCause && choice.HasReader(r.Group, r.Topic) {
 			out = append(out, r)
 		}
 	}

@@ -61,13 +61,7 @@ func (s scene) findingList(wanted func(topic string) bool, showHarmless bool, to
 		var shown []findingText
 		for _, f := range found[:min(len(found), shownFindings)] {
 			id := topicID(kind.String(), f.Topic).String()
-			var patches []string
-			changesLimit := false
-			for _, fix := range f.Cure {
-				patches = append(patches, fix.StrimziLine())
-				changesLimit = changesLimit || fix.ChangesLimit
-			}
-			shown = append(shown, findingText{f, s.changeOf(id, f.Topic, changesLimit, patches...)})
+			shown = append(shown, findingText{f, s.changeOf(id, f.Topic, f.Cure...)})
 		}
 		var inJSON filter
 		if len(topics) <= namesInLink {

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/query/selector"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -11,19 +12,28 @@ import (
 type frame struct {
 	MetricsPath string
 	JSONURL     string // of the forecasts that the page is about
-	Title       string
-	Headline    string
-	Part        string // empty if the exporter watches the whole cluster
-	Good        bool
-	Polled      displayTime // zero before the first successful poll
-	ClusterID   string
-	Refresh     int // seconds between refreshes by status.js
+	// ListURL, TopicsURL and ReportURL keep the owners that the page is about.
+	ListURL, TopicsURL, ReportURL string
+	Title                         string
+	Headline                      string
+	Part                          string // empty if the exporter watches the whole cluster
+	Good                          bool
+	Polled                        displayTime // zero before the first successful poll
+	// ClusterName is the value of --cluster.name. It may be empty.
+	ClusterID, ClusterName string
+	Refresh                int // seconds between refreshes by status.js
 }
 
-func (p *Pages) frame(v *view.View, title string) frame {
+func (p *Pages) frame(v *view.View, title string, only selector.Selector) frame {
+	owners := selector.Selector{Owners: only.Owners}
 	f := frame{
 		MetricsPath: strings.TrimPrefix(p.cfg.MetricsPath, "/"), Title: title, Good: v.Up(), Headline: headline(v),
+		ListURL: selectedURL("./", owners), TopicsURL: selectedURL("topics", owners), ReportURL: selectedURL("report", owners),
 		Refresh: max(1, int(p.cfg.PollInterval.Seconds())), Part: wording.PartNotice(v.Part), JSONURL: apiURL("forecasts", filter{}),
+	}
+	if v.Info.Name != "" {
+		f.ClusterName = nameText(v.Info.Name)
+		f.Title += " · " + f.ClusterName
 	}
 	if at, ok := v.LastSuccess.At(); ok {
 		f.Polled = formatTime(at)

@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/historytext"
+	"kafka-retention-exporter/query/selector"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/unread"
 	"kafka-retention-exporter/verdict/wording"
@@ -26,28 +27,30 @@ const (
 // groupPage is the data of group.html.
 type groupPage struct {
 	frame
-	ID           string // of the section with the topics
-	Name         string
-	Missing      string // why the group is not known; empty if it is
-	SearchURL    string
-	Summary      line      // of all its topics
-	Plan         *planText // nil if the group needs no step
-	Cards        []card
-	MoreCards    int
-	Progress     []progress
-	Protection   protection
-	Extended     bool // one of Topics is
-	Owned        bool // one of Topics has an owner
-	Notes        []wording.StatusNote
-	Topics       []topicText
-	Pages        pageLinks
-	Thresholds   thresholdTable
-	Remembered   rememberedTable
-	IsRemembered bool // The exporter knows where the group should go on, on some topic without offsets.
-	Losses       lossTable
-	History      *historyText // nil if the group has none
-	Members      *memberList  // nil if Kafka does not know its members
-	Findings     findingList
+	ID        string // of the section with the topics
+	Name      string
+	Missing   string // why the group is not known; empty if it is
+	SearchURL string
+	Summary   line // of all its topics
+	// LossTopic and DeadlineTopic are those of Summary's loss and time left. They are empty unless the group has several topics.
+	LossTopic, DeadlineTopic string
+	Plan                     *planText // nil if the group needs no step
+	Cards                    []card
+	MoreCards                int
+	Progress                 []progress
+	Protection               protection
+	Extended                 bool // one of Topics is
+	Owned                    bool // one of Topics has an owner
+	Notes                    []wording.StatusNote
+	Topics                   []topicText
+	Pages                    pageLinks
+	Thresholds               thresholdTable
+	Remembered               rememberedTable
+	IsRemembered             bool // The exporter knows where the group should go on, on some topic without offsets.
+	Losses                   lossTable
+	History                  *historyText // nil if the group has none
+	Members                  *memberList  // nil if Kafka does not know its members
+	Findings                 findingList
 }
 
 // ServeGroup serves the page of the group that the parameter name gives. Alerts link to it.
@@ -55,7 +58,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	s, params := p.scene(), req.URL.Query()
 	s.hasPlan = true
 	name := s.resolveRemembered(resolveGroup(s.topics, params.Get("name")))
-	page := groupPage{frame: p.frame(s.View, "Group "+nameText(name)), ID: "topics", Name: nameText(name), SearchURL: parseQuery(url.Values{"q": {name}}).url()}
+	page := groupPage{frame: p.frame(s.View, "Group "+nameText(name), selector.Selector{}), ID: "topics", Name: nameText(name), SearchURL: parseQuery(url.Values{"q": {name}}).url()}
 	topics := ofGroup(s.topics, name)
 	var group model.Group
 	var watched bool
@@ -88,6 +91,9 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	groups := groupRows(topics)
 	if len(groups) > 0 {
 		page.Summary = s.line(groups[0])
+	}
+	if len(topics) > 1 && page.Summary.Loss != "" {
+		page.LossTopic, page.DeadlineTopic = topicName(slices.MinFunc(topics, lossFirst).Topic), topicName(groups[0].earliest().Topic)
 	}
 	if name != "" { // an empty name would match all
 		page.Losses = s.lossTable(s.Losses(name, ""), groupLosses)

@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/engine/history"
 	"kafka-retention-exporter/query/historytext"
+	"kafka-retention-exporter/query/sentence"
 )
 
 // historyText is the data of history.html.
@@ -21,7 +22,7 @@ type historyText struct {
 type historyEntry struct {
 	Kind history.Kind
 	At   displayTime
-	Text historytext.Text
+	Text sentence.Text
 }
 
 // historyOf returns nil if the group has no entries, unless it has alerts and its history had no room.
@@ -42,7 +43,7 @@ func (s scene) historyOf(group string, hasAlerts bool) *historyText {
 	}
 	for i := range report.Entries {
 		e := &report.Entries[i]
-		text.Entries = append(text.Entries, historyEntry{e.Kind, formatTime(e.At), historytext.Of(e)})
+		text.Entries = append(text.Entries, historyEntry{e.Kind, formatTime(e.At), report.Text(i)})
 	}
 	return text
 }

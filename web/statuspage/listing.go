@@ -1,13 +1,11 @@
 package statuspage
 
 import (
-	"net/url"
 	"slices"
 
 	"kafka-retention-exporter/engine/view"
-	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/losses"
-	"kafka-retention-exporter/web/search"
+	"kafka-retention-exporter/query/selector"
 )
 
 // namesInLink is how many groups or topics a link to the API may list. With more, it selects more than the page does,
@@ -18,20 +16,19 @@ const namesInLink = 100
 type listing struct {
 	filter
 	view   *view.View
-	search search.Search
+	choice *selector.Choice
 	rows   []*row          // of the listed groups, sorted by name
 	read   map[string]bool // their topics
 }
 
 // listingOf takes the groups that f selects.
 func (s scene) listingOf(f filter, groups []*row) listing {
-	return listing{filter: f, view: s.View, search: search.Parse(f.Searches), rows: groups, read: topicsOf(groups)}
+	return listing{filter: f, view: s.View, choice: f.In(s.Last()), rows: groups, read: topicsOf(groups)}
 }
 
 // hasReader reports whether the filter selects a group on a topic. They need a row only for the conditions on a verdict.
 func (l listing) hasReader(group, topic string) bool {
-	isNamed := l.Groups.Matches(group) || l.Groups.Matches(view.LabelValue(group))
-	if !isNamed || !l.Topics.Matches(topic) || !l.search.Finds(group, topic) || !l.view.IsOwnedBy(l.Owners, group, topic) {
+	if !l.choice.HasReader(group, topic) {
 		return false
 	}
 	if !l.isByVerdict() {
@@ -41,9 +38,9 @@ func (l listing) hasReader(group, topic string) bool {
 	return len(rows) > 0 && slices.ContainsFunc(rows[0].topics, func(t *row) bool { return t.Topic == topic })
 }
 
-// hasTopic reports whether a listed group reads a topic, or the filter selects it by name alone.
+// hasTopic reports whether the filter selects a topic. With a condition on a verdict, a listed group must read it.
 func (l listing) hasTopic(topic string) bool {
-	return l.read[topic] || l.isOnlyByTopicName() && l.Topics.Matches(topic) && l.search.Finds("", topic)
+	return l.read[topic] || !l.isByVerdict() && l.choice.HasTopic(topic)
 }
 
 // losses returns the selected loss records, newest first.
@@ -65,14 +62,16 @@ func (l listing) jsonURL(route string) string {
 }
 
 // apiURL returns a route of the API with the conditions that a filter has on names and owners.
-func apiURL(route string, f filter) string {
-	var groups model.Selection
-	for _, group := range f.Groups {
-		groups = append(groups, view.LabelValue(group))
+func apiURL(route string, f filter) string { return selectedURL("api/v1/"+route, f.Selector) }
+
+// selectedURL returns a path with the parameters of a selector, and with further names and values.
+func selectedURL(path string, only selector.Selector, further ...string) string {
+	params := only.Values()
+	for pair := range slices.Chunk(further, 2) {
+		params.Set(pair[0], pair[1])
 	}
-	params := url.Values{"q": f.Searches, "group": groups, "topic": f.Topics, "owner": f.Owners}.Encode()
-	if params == "" {
-		return "api/v1/" + route
+	if query := params.Encode(); query != "" {
+		return path + "?" + query
 	}
-	return "api/v1/" + route + "?" + params
+	return path
 }

@@ -16,13 +16,16 @@ import (
 // listPage is the data of list.html.
 type listPage struct {
 	frame
-	Query           query
-	Owners, Causes  []option
-	HasGroups       bool    // before filtering
-	TopicFacts      []input // of the topic that the URL names
-	SetupNotes      []string
-	Top             topCard
-	IsNarrowed      bool // The filters hide some of the groups that Top sums up.
+	Query          query
+	Owners, Causes []option
+	HasGroups      bool    // before filtering
+	TopicFacts     []input // of the topic that the URL names
+	SetupNotes     []string
+	Top            topCard
+	IsNarrowed     bool // The filters hide some of the groups that Top sums up.
+	// HiddenCritical counts the critical groups that only the search hides, and UnsearchedURL lists them.
+	HiddenCritical  int
+	UnsearchedURL   string
 	UnknownURL      string
 	Losses          lossTable
 	Protection      protection
@@ -50,7 +53,7 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 	matching := q.groupsOf(s)
 	listed := s.listingOf(q.filter, q.withSeverity(matching))
 	inUse, abandoned := splitGroups(matching, apart)
-	named, namedApart := splitGroups(filter{Groups: q.Groups, Topics: q.Topics, Owners: q.Owners}.groupsOf(s), apart)
+	named, namedApart := splitGroups(filter{Selector: q.Selector}.groupsOf(s), apart)
 	// The losses of an abandoned group grow with every deletion, and would always be the latest. So do those after an expiry.
 	losses := slices.DeleteFunc(listed.losses(), func(r *losses.Record) bool {
 		return apart[r.Group] || r.OnlyListed() || r.Uncounted > 0
@@ -61,7 +64,7 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 	otherFindings.harmless = !q.harmless
 	top := s.topCard(named, q.Group() != "")
 	page := listPage{
-		frame:           p.frame(s.View, "Kafka retention"),
+		frame:           p.frame(s.View, "Kafka retention", q.Selector),
 		Query:           q,
 		Owners:          s.ownerOptions(firstOf(q.Owners)),
 		Causes:          causeOptions(firstOf(q.Causes)),
@@ -80,6 +83,11 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 		AbandonedAlerts: slices.ContainsFunc(namedApart, func(g *row) bool { return g.Severity != "" }),
 		Unknown:         unknownRows(s.View),
 		Findings:        s.findingList(listed.hasTopic, q.harmless, otherFindings.url()),
+	}
+	if len(q.Searches) > 0 {
+		unsearched := filter{Owners: q.Owners, Groups: q.Groups, Topics: q.Topics, Severities: model.Select(string(alertconfig.Critical))}
+		page.HiddenCritical = len(unsearched.withSeverity(unsearched.groupsOf(s))) - len(unsearched.withSeverity(named))
+		page.UnsearchedURL = listURL(unsearched)
 	}
 	page.JSONURL, page.Losses.AllURL = listed.jsonURL("forecasts"), listed.jsonURL("losses")
 	page.Remembered = s.rememberedTable(q.filter, abandonedRows, q.rememberedPage, func(n int) string {
@@ -115,6 +123,9 @@ func causeOptions(selected string) (out []option) {
 	for _, cause := range wording.Causes() {
 		out = append(out, option{string(cause), wording.Cause(cause), string(cause) == selected})
 	}
+	if isOnlyShownWord := selected != "" && !slices.Contains(wording.Causes(), verdict.Cause(selected)); isOnlyShownWord {
+		out = append(out, option{human.Escape(selected), human.Escape(selected), true})
+	}
 	return out
 }
 
@@ -129,7 +140,7 @@ func splitGroups(groups []*row, apart map[string]bool) (inUse, abandoned []*row)
 	return inUse, abandoned
 }
 
-// topCard sums up the cluster, or the group, topic and owner that the URL names.
+// topCard sums up the cluster, or what the URL selects by name and owner.
 type topCard struct {
 	Card            *card  // the most urgent verdict; nil if none is at risk
 	Open            bool   // The card has its advice and commands, and not just one line.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
@@ -73,12 +74,12 @@ func (o ordering) sorted(rows []*row) []*row {
 	return rows
 }
 
-// compare puts the more urgent first if the column does not decide.
+// compare puts the more urgent first if the column does not decide. Rows that look the same go by name.
 func (o ordering) compare(a, b *row) int {
 	var own int
 	switch o.column {
 	case byTime:
-		own = o.directed(byUrgency(a, b))
+		own = o.directed(byShownUrgency(a, b))
 	case byGroup:
 		own = o.directed(strings.Compare(a.Group, b.Group))
 	case byOwner:
@@ -91,14 +92,14 @@ func (o ordering) compare(a, b *row) int {
 			own = o.directed(cmp.Compare(a.Partition, b.Partition))
 		}
 	case byLag:
-		own = compareKnown(o, a.lag.Age, b.lag.Age)
+		own = compareKnown(o, a.lag.Age, b.lag.Age, ageText)
 	case byUnread:
-		own = compareKnown(o, a.unread.Maybe, b.unread.Maybe)
+		own = compareKnown(o, a.unread.Maybe, b.unread.Maybe, human.Int)
 	case byUsed:
-		own = compareKnown(o, a.used.Maybe, b.used.Maybe)
+		own = compareKnown(o, a.used.Maybe, b.used.Maybe, percentText)
 	}
 	return cmp.Or(
-		own, byUrgency(a, b), furtherBehindFirst(a, b),
+		own, byShownUrgency(a, b), furtherBehindFirst(a, b),
 		strings.Compare(a.Group, b.Group), strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition),
 	)
 }
@@ -108,12 +109,33 @@ func byUrgency(a, b *row) int {
 	return cmp.Or(cmp.Compare(b.Priority(0), a.Priority(0)), verdict.Compare(a.Verdict, b.Verdict))
 }
 
+// byShownUrgency is byUrgency, but takes two deadlines for equal if the page shows the same time left. Estimates move a little with
+// each poll, and such rows would change places.
+func byShownUrgency(a, b *row) int {
+	order := byUrgency(a, b)
+	first, second := a.Deadline.Or(model.Forever), b.Deadline.Or(model.Forever)
+	differOnlyByTime := a.Severity == b.Severity && a.DueSoon == b.DueSoon && a.FreshLoss == b.FreshLoss &&
+		verdict.IsOfVisitor(a.Verdict) == verdict.IsOfVisitor(b.Verdict) && max(first, second) != model.Forever
+	if differOnlyByTime && a.polledAt != 0 && compareShown(first.Sub(a.polledAt), second.Sub(b.polledAt), human.Duration) == 0 {
+		return 0
+	}
+	return order
+}
+
+// compareShown takes two values for equal if they have the same text.
+func compareShown[T ~int64 | ~float64](a, b T, text func(T) string) int {
+	if mayLookAlike := a != b && (min(a, b) >= max(a, b)/2 || max(a, b) <= 1000); mayLookAlike && text(a) == text(b) {
+		return 0
+	}
+	return cmp.Compare(a, b)
+}
+
 // furtherBehindFirst orders rows that are equally urgent. Those with an alert stay in the order that check gives them.
 func furtherBehindFirst(a, b *row) int {
 	if a.Severity != "" {
 		return 0
 	}
-	return cmp.Compare(b.lag.Backlog(), a.lag.Backlog())
+	return compareShown(b.lag.Backlog(), a.lag.Backlog(), ageText)
 }
 
 // actionFirst puts the topic rows that warn or page before the others. A finished loss and a visitor count among the others.
@@ -138,10 +160,10 @@ func (o ordering) directed(comparison int) int {
 }
 
 // compareKnown puts unknown values last in both directions.
-func compareKnown[T ~int64 | ~float64](o ordering, a, b model.Maybe[T]) int {
+func compareKnown[T ~int64 | ~float64](o ordering, a, b model.Maybe[T], text func(T) string) int {
 	switch {
 	case a.IsKnown() == b.IsKnown():
-		return o.directed(cmp.Compare(a.Or(0), b.Or(0)))
+		return o.directed(compareShown(a.Or(0), b.Or(0), text))
 	case a.IsKnown():
 		return -1
 	}

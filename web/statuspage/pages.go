@@ -21,6 +21,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect"
+	queries "kafka-retention-exporter/query"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/web/httpcache"
@@ -38,7 +39,9 @@ type Config struct {
 	View func() *view.View
 	Now  func() model.Instant
 	// Logs returns the estimated segments of a topic's partitions.
-	Logs        func(topic string, now model.Instant) []forecast.Log
+	Logs func(topic string, now model.Instant) []forecast.Log
+	// LogReader sends the requests of whatif.
+	LogReader   *queries.LogReader
 	Lags        func() *lag.History
 	MetricsPath string
 	// PollInterval is also how often an open page updates itself.
@@ -141,7 +144,6 @@ func templateFuncs(login shell.Login) template.FuncMap {
 		"linkTo":      linkTo,
 		"linkedSteps": linkedSteps,
 		"withLogin":   func(command shell.Line) string { return command.For(login) },
-		"login":       func() shell.Login { return login },
 		"nameParts":   nameParts,
 		"strimziNote": func() string { return topicconfig.StrimziNote },
 	}

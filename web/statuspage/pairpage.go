@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/losses"
+	"kafka-retention-exporter/query/selector"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -43,13 +44,13 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 	index, topic, ok := s.findPair(q)
 	if !ok {
 		requested := nameText(q.Get("group")) + " on " + nameText(q.Get("topic")) + ", partition " + nameText(q.Get("partition"))
-		p.render(w, req, v.Login(), http.StatusNotFound, "pair.html", pairPage{frame: p.frame(v, "No committed offset"), Requested: requested})
+		p.render(w, req, v.Login(), http.StatusNotFound, "pair.html", pairPage{frame: p.frame(v, "No committed offset", selector.Selector{}), Requested: requested})
 		return
 	}
 	f := s.Pair(index)
 	text := s.pairText(f, topic)
 	page := pairPage{
-		frame: p.frame(v, fmt.Sprintf("%s on %s, partition %d", text.Group, text.Topic, text.Partition)),
+		frame: p.frame(v, fmt.Sprintf("%s on %s, partition %d", text.Group, text.Topic, text.Partition), selector.Selector{}),
 		Found: true, Pair: &text, Verdict: s.line(topic), Cards: s.cards([]*row{topic}, 1),
 		Lost: newLossHelp(f, v.Snapshot.Groups[f.Key.Group].Kind == model.KindExternal), Inputs: inputsOf(f, v.Report.Pair(index), v),
 		Protection: s.protectionOf(f.Key.Group, f.Key.Topic),

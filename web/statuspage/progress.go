@@ -16,13 +16,15 @@ const worstPartitions = 5
 
 // progress shows whether a group is catching up on a topic, and which partitions hold it back.
 type progress struct {
-	Topic      string
-	Lag        lagText
-	Rates      string
-	Chart      lagChart
-	Log        segmentChart // of the first of Partitions
-	Partitions []assignedPartition
-	AllURL     string // set if Partitions omits some
+	Topic string
+	Lag   lagText
+	Rates string
+	// BehindSince is about when the group last kept up. It is zero unless it is behind.
+	BehindSince displayTime
+	Chart       lagChart
+	Log         segmentChart // of the first of Partitions
+	Partitions  []assignedPartition
+	AllURL      string // set if Partitions omits some
 }
 
 type assignedPartition struct {
@@ -42,6 +44,9 @@ func (p *Pages) progressOn(s scene, topics []*row) (out []progress) {
 		partitions := ordering{column: byTime}.sorted(s.partitionRows(topic, filter{}))
 		worst := s.Pair(partitions[0].pair)
 		shown := progress{Topic: topicName(topic.Topic), Lag: s.lagText(topic), Rates: s.ratesText(topic)}
+		if since, isBehind := verdict.BehindSince(topic.Verdict, s.View.Pair, s.Report.At, s.poll).Get(); isBehind {
+			shown.BehindSince = formatTime(since)
+		}
 		shown.Chart = newLagChart(series, s.lagLimits(topic, worst.Log.Lifetime), deadline, topic.AtMost, s.now, s.poll)
 		if log, known := p.logOf(worst, s.View); known && !log.Settings.Nominal {
 			shown.Log = newSegmentChart(worst, log, s.Report.At, topic)

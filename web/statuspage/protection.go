@@ -26,8 +26,11 @@ const (
 
 // protection is the data of protection.html: what protect does, and the topics that someone else has raised.
 type protection struct {
-	Mode      *protectMode // nil unless the command is protect
-	Problems  []protectProblem
+	Mode     *protectMode // nil unless the command is protect
+	Problems []protectProblem
+	// Gaps says what the policy names and protect does not cover.
+	Gaps      []topicNote
+	MoreGaps  int
 	Restore   *restoreText // nil unless some topic can be restored
 	Undone    string       // which needed raises were undone, and when
 	Topics    []raisedTopic
@@ -121,6 +124,7 @@ func (s scene) protection(listed listing) protection {
 		out.Mode.StateErr = ""
 		delete(facts, "")
 	}
+	out.Gaps, out.MoreGaps = s.coverageGaps(listed)
 	out.Undone = s.undoneText(listed.hasTopic)
 	var raised []*topicFacts
 	noted := map[string][]string{}
@@ -166,11 +170,25 @@ func (s scene) undoneText(isSelected func(topic string) bool) string {
 // protectionOf is for the pages of a group and of a pair, which leave out a section that says nothing about them.
 func (s scene) protectionOf(group, topic string) protection {
 	f := byName(group, topic)
-	listed := s.listingOf(f, groupRows(f.topics(ofGroup(s.topics, group))))
-	if p := s.protection(listed); group != "" && (len(p.Topics) > 0 || p.Restore != nil || p.Undone != "" || p.Noted > 0 || p.Mode != nil && (!p.Mode.Known || len(p.Problems) > 0)) {
+	listed := s.listingOf(f, groupRows(f.topics(s.View, ofGroup(s.topics, group))))
+	if p := s.protection(listed); group != "" && (len(p.Topics) > 0 || p.Restore != nil || p.Undone != "" || p.Noted > 0 || p.Mode != nil && (!p.Mode.Known || len(p.Problems)+len(p.Gaps) > 0)) {
 		return p
 	}
 	return protection{}
+}
+
+// coverageGaps returns the lines of protect status that say NOT COVERED. A filter leaves out those about other groups and topics.
+func (s scene) coverageGaps(listed listing) (gaps []topicNote, more int) {
+	if s.status == nil {
+		return nil, 0
+	}
+	for _, c := range s.status.Coverage {
+		isListed := !listed.Any() || c.Group != "" && listed.choice.HasGroup(c.Group) || c.Topic != "" && listed.hasTopic(c.Topic)
+		if !c.Covered && isListed {
+			gaps = append(gaps, topicNote{c.Subject(), c.Detail.String()})
+		}
+	}
+	return gaps[:min(len(gaps), shownNotes)], max(0, len(gaps)-shownNotes)
 }
 
 func (s scene) protectMode() *protectMode {

@@ -5,10 +5,10 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"strings"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/query/selector"
 )
 
 // Limits that keep the size of the list independent of the cluster and of the URL.
@@ -41,8 +41,9 @@ func parseQuery(v url.Values) query {
 	for _, p := range q.parameters() {
 		*p.values = model.Select(v[p.name]...)
 	}
+	q.Selector = selector.Parse(v)
 	for i, search := range q.Searches {
-		q.Searches[i] = fmt.Sprintf("%.*s", maxSearchRunes, human.Escape(strings.Join(strings.Fields(search), " ")))
+		q.Searches[i] = fmt.Sprintf("%.*s", maxSearchRunes, human.Escape(search))
 	}
 	q.Searches = model.Select(q.Searches...)
 	q.page, _ = strconv.Atoi(v.Get("page"))
@@ -152,6 +153,17 @@ func (q query) HiddenInputs() (out []hiddenInput) {
 	for _, p := range q.parameters() {
 		for _, value := range p.valuesWithoutField() {
 			out = append(out, hiddenInput{p.name, nameText(value)})
+		}
+	}
+	return out
+}
+
+// Inputs returns the conditions that the form of another page must send, apart from those for which it has a field.
+func (q query) Inputs(fields ...string) (out []hiddenInput) {
+	for _, p := range q.parameters() {
+		p.hasField = slices.Contains(fields, p.name)
+		for _, value := range p.valuesWithoutField() {
+			out = append(out, hiddenInput{p.name, value})
 		}
 	}
 	return out

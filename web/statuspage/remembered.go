@@ -9,7 +9,6 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/remembered"
-	"kafka-retention-exporter/web/search"
 )
 
 // rememberedTable is the data of the template "remembered".
@@ -39,15 +38,10 @@ func (s scene) rememberedTopics(f filter) (topics []rememberedTopic) {
 	if s.Report == nil || needsVerdict {
 		return nil
 	}
-	readers, words := s.Readers(), search.Parse(f.Searches)
+	readers, choice := s.Readers(), f.In(s.Last())
 	for _, g := range s.Report.Remembered.Groups {
-		if !f.Groups.Matches(g.Name) && !f.Groups.Matches(view.LabelValue(g.Name)) {
-			continue
-		}
 		for t := range readers.RememberedTopics(s.Snapshot, g) {
-			isFound := words.Finds(g.Name, t.Name)
-			isOwned := len(f.Owners) == 0 || f.Owners.Matches(s.Owner(g.Name, t.Name))
-			if f.Topics.Matches(t.Name) && isFound && isOwned {
+			if choice.HasReader(g.Name, t.Name) {
 				topics = append(topics, rememberedTopic{g.Name, t})
 			}
 		}

@@ -14,7 +14,6 @@ import (
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/unread"
 	"kafka-retention-exporter/verdict/wording"
-	"kafka-retention-exporter/web/search"
 )
 
 // amounts describe one or more partitions: the sum of their unread offsets, the highest used ratio and the worst lag.
@@ -32,10 +31,19 @@ type amounts struct {
 
 func amountsOf(f forecast.Pair, requirement unread.Requirement) amounts {
 	return amounts{
-		partitions: 1, unread: totalOf(advice.Unread(f)), used: totalOf(f.Backlog.Used), belowLogStart: view.IsLost(f),
+		partitions: 1, unread: totalOf(advice.Unread(f)), used: totalOf(usedRatio(&f)), belowLogStart: view.IsLost(f),
 		lag: verdict.PairLag(&f, requirement), lagTopic: f.Key.Topic,
 		stopped: f.Status == forecast.StatusStopped && f.Lag().Or(0) > 0 && !f.HasUncommittedBacklog(),
 	}
+}
+
+// usedRatio estimates the ratio of a group that keeps up from the age of its lag, because no lookup dates such new records.
+func usedRatio(f *forecast.Pair) model.Maybe[float64] {
+	age, isDated := f.Backlog.Age.Get()
+	if f.Backlog.Used.IsKnown() || !isDated || f.State != model.Known(forecast.CaughtUp) {
+		return f.Backlog.Used
+	}
+	return model.Known(float64(age) / float64(max(1, f.Log.Lifetime.Or(model.UnlimitedAge))))
 }
 
 // awaitsDeletion reports whether unread records have outlived the retention, and all are still in the log.
@@ -69,10 +77,10 @@ type row struct {
 	// loss is that of the verdict. A group also has the loss of any other topic with the same severity.
 	loss verdict.Loss
 	// owners are the distinct owners, sorted. A topic has at most one, and a partition none.
-	owners     []string
-	searchText string // of a topic
-	topics     []*row // of a group
-	pair       int    // of a partition: its index in the report
+	owners   []string
+	topics   []*row        // of a group
+	pair     int           // of a partition: its index in the report
+	polledAt model.Instant // It is 0 for a partition.
 }
 
 // isAtRisk reports whether a row has an alert, or will soon have one.
@@ -90,18 +98,21 @@ func (r *row) lossIsFinished() bool {
 	return r.loss != verdict.NoLoss && !atStake
 }
 
-// timeLeft returns the time until a row's deadline. That of a group is the earliest on the topics that it is expected to read,
+// timeLeft returns the time until a row's deadline.
+func (r *row) timeLeft(now model.Instant) string { return wording.TimeLeft(r.earliest(), r.loss, now) }
+
+// earliest returns a row's verdict with its deadline. That of a group is the earliest on the topics that it is expected to read,
 // which need not be the topic with the highest severity. Only an alert takes the place of an unknown deadline.
-func (r *row) timeLeft(now model.Instant) string {
+func (r *row) earliest() *verdict.Verdict {
 	earliest := *r.Verdict
 	for _, t := range r.topics {
 		counts := t.IsExpected() && (t.isAtRisk() || r.Deadline.IsKnown())
 		earliest.AtMost = earliest.AtMost || counts && t.AtMost
 		if counts && t.Deadline.Or(model.Forever) < earliest.Deadline.Or(model.Forever) {
-			earliest.Deadline = t.Deadline
+			earliest.Deadline, earliest.Topic = t.Deadline, t.Topic
 		}
 	}
-	return wording.TimeLeft(&earliest, r.loss, now)
+	return &earliest
 }
 
 // topicRows returns a row for each verdict, sorted by group, and the names of the groups that are set apart.
@@ -119,11 +130,10 @@ func topicRows(v *view.View) (rows []*row, abandoned map[string]bool) {
 }
 
 func topicRow(v *view.View, listed view.TopicRow) *row {
-	r := &row{TopicRow: listed, loss: verdict.LossOf(listed.Verdict, v.Pair)}
+	r := &row{TopicRow: listed, polledAt: v.Report.At, loss: verdict.LossOf(listed.Verdict, v.Pair)}
 	if owner := v.Owner(r.Group, r.Topic); owner != "" {
 		r.owners = []string{owner}
 	}
-	r.searchText = search.Text(r.Group, r.Topic)
 	for i := r.From; i < r.To; i++ {
 		r.add(amountsOf(v.Pair(i), r.Requirement))
 	}
@@ -135,7 +145,7 @@ func topicRow(v *view.View, listed view.TopicRow) *row {
 func groupRows(topics []*row) (groups []*row) {
 	for i, t := range topics {
 		if i == 0 || t.Group != topics[i-1].Group {
-			groups = append(groups, &row{TopicRow: t.TopicRow})
+			groups = append(groups, &row{TopicRow: t.TopicRow, polledAt: t.polledAt})
 		}
 		g := groups[len(groups)-1]
 		g.topics = topics[i-len(g.topics) : i+1]

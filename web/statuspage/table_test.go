@@ -18,7 +18,7 @@ func grid(groups, partitions int) func(model.Instant) []forecast.Pair {
 	return func(now model.Instant) (out []forecast.Pair) {
 		for g := range groups {
 			for p := range partitions {
-				f := pairForecast(fmt.Sprint("Group-", g), "events", p, now, 100*time.Hour-time.Duration(len(out))*time.Second)
+				f := pairForecast(fmt.Sprint("Group-", g), "events", p, now, time.Duration(600-len(out))*time.Hour)
 				if g%50 == 0 && p == 0 {
 					f.State = model.Known(forecast.Stalled)
 				}

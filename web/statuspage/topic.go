@@ -1,6 +1,8 @@
 package statuspage
 
 import (
+	"cmp"
+
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -19,6 +21,7 @@ func (s scene) topicSummary(name string) []input {
 	var settings model.Maybe[model.Settings]
 	var size, rate total[model.Bytes]
 	var oldest total[model.Millis]
+	sizesAt := s.now
 	for number := range topic.Partitions {
 		p := s.Snapshot.Partitions.Get(model.PartitionKey{Topic: name, Partition: number})
 		if own, fresh := s.LeaderSettings(p); fresh && !settings.IsKnown() {
@@ -26,8 +29,11 @@ func (s scene) topicSummary(name string) []input {
 		}
 		values := s.View.Partition(p)
 		outlook, _ := s.Report.Outlook(p.Key)
-		perSecond, measured := outlook.ByteRate.Get()
+		perSecond, measured := cmp.Or(outlook.ByteRate, outlook.DayRate).Get()
 		perHour := model.MaybeOf(model.Bytes(perSecond*3600), measured && values.Size.IsKnown())
+		if at, read := p.Size.At(); read && values.Size.IsKnown() {
+			sizesAt = min(sizesAt, at)
+		}
 		size.add(totalOf(values.Size), view.Sum)
 		rate.add(totalOf(perHour), view.Sum)
 		oldest.add(totalOf(s.oldestAge(values)), view.Max)
@@ -37,10 +43,18 @@ func (s scene) topicSummary(name string) []input {
 		{"retention.bytes", orUnknown(settings, sizeLimitText)},
 		{"cleanup.policy", orUnknown(settings, func(own model.Settings) string { return own.Policy.String() })},
 		{"Partitions", human.Int(int(topic.Partitions))},
-		{"Size without replicas", size.text(human.Bytes)},
+		{"Size without replicas", size.text(human.Bytes) + s.sizeAge(sizesAt)},
 		{"Written per hour", rate.text(human.Bytes)},
 		{"Age of the oldest record", oldest.text(ageText)},
 	}
+}
+
+// sizeAge follows a size that was read before the last poll.
+func (s scene) sizeAge(readAt model.Instant) string {
+	if age := s.now.Sub(readAt); age > max(s.poll, minute) {
+		return ", read " + roundedUp(age) + " ago"
+	}
+	return ""
 }
 
 // oldestAge returns the age of a partition's first record, which is 0 for an empty log.

@@ -15,11 +15,11 @@ import (
 	"kafka-retention-exporter/model"
 	queries "kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/query/selector"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 const (
-	defaultOutage = "3d" // This is a long weekend.
 	topicsPerPage = 100
 	readersShown  = 2
 )
@@ -28,6 +28,9 @@ const (
 type topicsPage struct {
 	frame
 	ID, Outage, Error string
+	Query             query
+	Owners            []option
+	SizeAge           string
 	Plan              answers.OutagePlan
 	Warning           string
 	SharedReasons     []string // These hold for several topics, and are not in their rows.
@@ -37,9 +40,9 @@ type topicsPage struct {
 
 type fitRow struct {
 	answers.FitCells
-	Name, URL, Level, Readers, LagBy, Reason, LastWritten string
-	Command                                               shell.Line
-	Extension                                             *extensionText // This is nil unless protect has raised the topic. The cells go by the original limits.
+	Name, URL, TrialURL, Level, Readers, LagBy, Reason, LastWritten string
+	Command                                                         shell.Line
+	Extension                                                       *extensionText // This is nil unless protect has raised the topic. The cells go by the original limits.
 }
 
 var fitLevels = map[string]string{advice.TooShort.String(): "level-warning", advice.CanShorten.String(): "level-info"}
@@ -47,24 +50,30 @@ var fitLevels = map[string]string{advice.TooShort.String(): "level-warning", adv
 // ServeTopics shows the retention that each topic needs for an outage.
 func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
 	s, params := p.scene(), req.URL.Query()
-	page := topicsPage{frame: p.frame(s.View, "Topics · Kafka retention"), ID: "fits", Outage: cmp.Or(params.Get("outage"), defaultOutage)}
+	only := selector.Parse(params)
+	page := topicsPage{
+		frame: p.frame(s.View, "Topics · Kafka retention", only), ID: "fits", Query: query{Selector: only}, Owners: s.ownerOptions(firstOf(only.Owners)),
+		Outage: cmp.Or(params.Get("outage"), human.Duration(model.MillisOf(queries.DefaultOutage))),
+	}
+	page.JSONURL = selectedURL("api/v1/plan", only, "outage", page.Outage)
 	outage, err := parse.Outage(page.Outage)
 	if err != nil {
 		page.Error = err.Error()
 		p.render(w, req, s.Login(), http.StatusBadRequest, "topics.html", page)
 		return
 	}
-	page.Plan = queries.PlanOutage(s.Fresh(), p.cfg.Now(), nil, outage, advice.PlanHorizon.Duration())
+	page.Plan = queries.PlanOutage(s.Fresh(), p.cfg.Now(), queries.Filter{Selector: only}, outage, advice.PlanHorizon.Duration())
 	number, _ := strconv.Atoi(params.Get("page")) // Anything else shows the first page.
 	var shown []answers.TopicFit
 	shown, page.Pages = paginate(page.Plan.Topics, "topic", topicsPerPage, number, func(n int) string {
-		return "topics?" + url.Values{"outage": {page.Outage}, "page": {strconv.Itoa(n)}}.Encode()
+		return selectedURL("topics", only, "outage", page.Outage, "page", strconv.Itoa(n))
 	})
-	shared := page.noteSharedReasons(shown)
+	shared := page.noteSharedReasons(page.Plan.Topics)
+	sizesAt := s.now
 	for _, t := range shown {
 		row := fitRow{
 			FitCells: t.Cells(), Name: topicName(t.Topic), URL: listURL(byName("", t.Topic)), Level: cmp.Or(fitLevels[t.Fit], "level-none"),
-			Readers: human.List(t.Readers, readersShown), Reason: t.Reason, LastWritten: "unknown",
+			TrialURL: "whatif?topic=" + url.QueryEscape(t.Topic), Readers: human.List(t.Readers, readersShown), Reason: t.Reason, LastWritten: "unknown",
 		}
 		if len(t.Readers) != 1 || t.Readers[0] != t.LargestLagBy {
 			row.LagBy = t.LargestLagBy
@@ -86,8 +95,9 @@ func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
 		case isKeptForAReason(t):
 			row.Reason = "do not shorten: " + t.Reason
 		}
-		page.Rows = append(page.Rows, row)
+		page.Rows, sizesAt = append(page.Rows, row), min(sizesAt, t.DiskAt.Or(sizesAt))
 	}
+	page.SizeAge = s.sizeAge(sizesAt)
 	p.render(w, req, s.Login(), http.StatusOK, "topics.html", page)
 }
 

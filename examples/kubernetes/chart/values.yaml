@@ -112,6 +112,10 @@ serviceMonitor:
   kafkaExporter:
     enabled: false
     job: "" # its job label, such as that of your old scrape job; the Service's name with -kafka-exporter if empty
+    # The labels by which Strimzi's dashboard selects. They are added if namespace is set.
+    strimzi:
+      namespace: "" # that of the Kafka resource
+      cluster: "" # its name; the cluster's name in this chart if empty
 
 prometheusRule:
   enabled: false # needs the Prometheus operator

@@ -130,6 +130,19 @@ func (t *Tracker) ProgressAt() model.Instant {
 	return t.activeAt.Add(-1000 * model.Millis(t.missedSeconds))
 }
 
+// KeptUpAt returns about when a consumer that is behind last kept up.
+func (t *Tracker) KeptUpAt(log *history.Log) model.Instant {
+	if hasAdvancedSince := t.offsets.len() > 0 && t.offsets.lastAt() > t.keptUpAt; !hasAdvancedSince {
+		return t.ProgressAt()
+	}
+	// keptUpAt is the time of a commit, after which the topic may have been idle for long.
+	idleUntil, _ := log.HighWatermarks().Before(int64(t.OffsetAt(t.keptUpAt).Or(0)) + 1)
+	if t.offsets.at(0) > t.keptUpAt {
+		idleUntil = 0 // The offset of that time is not known any longer.
+	}
+	return max(t.keptUpAt, idleUntil)
+}
+
 // noteProgress records that the committed offset has moved or has no lag.
 func (t *Tracker) noteProgress(at model.Instant) { t.activeAt, t.missedSeconds = at, 0 }
 

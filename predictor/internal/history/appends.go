@@ -56,7 +56,7 @@ func (a *Appends) Update(l *Log) *Appends {
 		a.ranges = a.ranges[:max(1, a.countRangesUpTo(end-1))]
 	}
 	if end > previous.from {
-		resolution := max(deleteRetentionMs/rangesPerDeleteRetention, l.poll)
+		resolution := max(deleteRetentionMs/rangesPerDeleteRetention, l.Poll())
 		a.addRanges(previous, end, readAt, resolution)
 	}
 	a.ranges = append(a.ranges, arrivalRange{end, readAt})

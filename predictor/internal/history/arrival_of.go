@@ -17,7 +17,7 @@ func arrivalBetween(earliest, estimate, latest model.Instant) Arrival {
 // clock does not matter, and by timestamps for a time without polls. The margin is 0 if the estimate is within two poll
 // intervals, or if polls date the record to within that and a twentieth of its age.
 func (l *Log) ArrivalOf(o model.Offset) (_ Arrival, ok bool) {
-	negligible := 2 * l.poll
+	negligible := 2 * l.Poll()
 	polled, watched := l.ArrivalByPolls(o)
 	if watched && polled.Margin <= negligible+l.endAt.Sub(polled.At)/backlogAgeDivisor {
 		return Arrival{At: polled.At}, true
@@ -64,7 +64,7 @@ func (l *Log) arrivalByTimestamps(o model.Offset) (_ Arrival, ok bool) {
 	earliest, known := atLeast.Get()
 	seenAt, seen := l.SeenAt(o)
 	_, plausible := model.RecordAge(earliest, seenAt)
-	if !known || !seen || !plausible || earliest > seenAt.Add(l.poll) {
+	if !known || !seen || !plausible || earliest > seenAt.Add(l.Poll()) {
 		return Arrival{}, false
 	}
 	estimate, _ := l.times.Estimate(o, l.end, l.endAt)

@@ -34,7 +34,7 @@ func (l *Log) KeepArrivals(offsets []model.Offset) {
 		l.backlog = nil
 		return
 	}
-	if arrival, _ := l.ArrivalByPolls(oldest); l.endAt.Sub(arrival.At) < backlogPolls*l.poll {
+	if arrival, _ := l.ArrivalByPolls(oldest); l.endAt.Sub(arrival.At) < backlogPolls*l.Poll() {
 		l.backlog = nil
 		return
 	}
@@ -46,7 +46,7 @@ func (l *Log) KeepArrivals(offsets []model.Offset) {
 	}
 	l.backlog.add(l.end, l.endAt, oldest)
 	slices.Sort(offsets)
-	l.backlog.thin(offsets, l.poll)
+	l.backlog.thin(offsets, l.Poll())
 }
 
 // add appends a poll, and drops those that date only offsets below oldest.

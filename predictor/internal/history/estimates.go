@@ -21,7 +21,7 @@ func (l *Log) UpdateTimestampDelay() {
 		return
 	}
 	l.delay = arrivedAt.Sub(below.Or(0))
-	if l.delay <= minDelayPolls*l.poll {
+	if l.delay <= minDelayPolls*l.Poll() {
 		l.delay = 0
 	}
 }
@@ -30,7 +30,7 @@ func (l *Log) UpdateTimestampDelay() {
 // active segment, so it needs evidence: the high watermark has risen recently, and either it has risen at least twice
 // or the largest timestamp is recent. At the first poll, the largest timestamp alone decides.
 func Idle(l *Log, now model.Instant) bool {
-	timeout := idlePolls * l.poll
+	timeout := idlePolls * l.Poll()
 	_, grew := l.ends.Rose()
 	polledTwice := l.ends.Span() > 0
 	if polledTwice && !grew {
@@ -56,7 +56,7 @@ func ExpiresBetweenAppends(l *Log) bool {
 		return true // retention.ms is 0, or new records are backdated by more than it, so they expire on arrival.
 	}
 	appendInterval, _ := l.ends.Every()
-	return appendInterval > max(retentionMs, idlePolls*l.poll)
+	return appendInterval > max(retentionMs, idlePolls*l.Poll())
 }
 
 // LargestTimestamp estimates the largest timestamp in the log. For a log that gets no more records it returns the
@@ -128,7 +128,7 @@ func RateWindow(l *Log) model.Millis {
 	if !timed || span > retention.MaxSpan {
 		span = l.ends.Span()
 	}
-	return max(minRateWindowPolls*l.poll, span/rateWindowDivisor)
+	return max(minRateWindowPolls*l.Poll(), span/rateWindowDivisor)
 }
 
 // ExpectedEnd extrapolates the high watermark from its last read.

@@ -3,6 +3,8 @@
 package history
 
 import (
+	"math"
+
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 	"kafka-retention-exporter/predictor/internal/curve"
@@ -16,25 +18,26 @@ import (
 // can become unknown again. Polls and lookups add timestamps and sizes. A high watermark below the previous one
 // means that the log was truncated, and drops all of those, so that they never describe records that were replaced.
 type Log struct {
-	poll             model.Millis    // This is the poll interval.
 	settings         *model.Settings // The topic's settings are nil if unknown. Other partitions may share the pointer.
 	start, end       model.Offset    // The log start offset and the high watermark are 0 until they are read.
 	startAt, endAt   model.Instant   // These are the times at which start and end were read.
 	hasStart, hasEnd bool
 	sizeIsEstimated  bool            // bytes and volume follow from the offsets, and not from size reads.
+	pollMs           int32           // The poll interval has 32 bits, which keeps a partition in its size class.
 	times            curve.TimeCurve // times maps an offset to the largest timestamp up to that offset.
 	bytes            curve.ByteCurve // bytes maps an offset to the bytes appended before that offset.
 	ends             curve.Growth    // ends is the high watermark over time.
 	backlog          *backlog        // backlog has more of ends while a group lags, and is otherwise nil.
 	volume           curve.Growth    // volume is the total of appended bytes over time.
+	marks            *marks          // marks has some of those totals for the last day. It is not saved.
 	delay            model.Millis    // The timestamps of new records are this much older than their arrival.
 }
 
 // New returns an empty history for the given poll interval.
-func New(poll model.Millis) Log { return Log{poll: poll} }
+func New(poll model.Millis) Log { return Log{pollMs: int32(min(poll, math.MaxInt32))} }
 
 // Poll returns the poll interval.
-func (l *Log) Poll() model.Millis { return l.poll }
+func (l *Log) Poll() model.Millis { return model.Millis(l.pollMs) }
 
 var noSettings model.Settings
 
@@ -113,7 +116,7 @@ func (l *Log) ObserveEnd(r model.Read[model.Offset]) {
 // ForgetPollHistory drops the two time series that polls have recorded: the high watermark and the appended bytes.
 func (l *Log) ForgetPollHistory() {
 	l.ends, l.volume = curve.Growth{}, curve.Growth{}
-	l.backlog = nil
+	l.backlog, l.marks = nil, nil
 }
 
 // SizeIsEstimated reports whether the log's sizes come from EstimateSize. They serve forecasts, but are no facts to report.
@@ -131,11 +134,13 @@ func (l *Log) EstimateSize(perOffset float64) {
 func (l *Log) ScaleSizes(factor float64) {
 	l.bytes.Scale(factor)
 	l.volume.Scale(factor)
+	l.marks = nil
 }
 
 // ForgetSizes drops all sizes so far.
 func (l *Log) ForgetSizes() {
 	l.bytes, l.volume, l.sizeIsEstimated = curve.ByteCurve{}, curve.Growth{}, false
+	l.marks = nil
 }
 
 // Unread returns the number of offsets in the log from o on.
@@ -180,7 +185,7 @@ func (l *Log) SeenAt(o model.Offset) (at model.Instant, ok bool) {
 func (l *Log) Save(c *checkpoint.Partition) {
 	c.At = l.startAt
 	c.Start, c.End = l.Start(), l.End()
-	c.Poll = l.poll
+	c.Poll = l.Poll()
 	if !l.sizeIsEstimated {
 		c.Bytes = l.bytes.Checkpoint()
 	}

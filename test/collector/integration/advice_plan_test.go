@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/query/selector"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
@@ -52,7 +54,8 @@ func (s settling) compare(t *testing.T, c *kafkatest.Cluster) {
 	}
 	for topic := range s.topics {
 		t.Run("plan/"+topic, func(t *testing.T) {
-			plan, err := cluster.Plan(c.Context(waitTimeout), topic, 0, nil, advice.PlanHorizon.Duration())
+			cluster.Select(selector.Selector{Topics: model.Select(topic)})
+			plan, err := cluster.Plan(c.Context(waitTimeout), 0, nil, advice.PlanHorizon.Duration())
 			if err != nil || len(plan.Topics) != 1 || len(plan.Topics[0].Partitions) != 1 {
 				t.Fatalf("%+v: %v", plan, err)
 			}

@@ -49,7 +49,7 @@ func (p *scrape) add(name string, l map[string]string, v float64) {
 	}
 	notOfPairs := []string{
 		"group_offsets_expire_timestamp_seconds", "group_positions_timestamp_seconds", "group_lag_seconds", "group_info",
-		"group_catch_up_seconds", "group_member_lag_records", "group_priority",
+		"group_catch_up_seconds", "group_member_lag_records", "group_priority", "group_last_progress_timestamp_seconds",
 	}
 	if !strings.HasPrefix(name, "group_") || slices.Contains(notOfPairs, name) {
 		return

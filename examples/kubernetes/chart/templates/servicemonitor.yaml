@@ -34,6 +34,12 @@ spec:
         {{- with concat (default (list) $monitor.relabelings) (default (list) $endpoint.relabelings) }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
+        {{- with dig "kafkaExporter" "strimzi" "namespace" "" $monitor }}
+        - targetLabel: namespace
+          replacement: {{ quote . }}
+        - targetLabel: strimzi_io_cluster
+          replacement: {{ $monitor.kafkaExporter.strimzi.cluster | default $of.cluster.name | quote }}
+        {{- end }}
         - targetLabel: job
           replacement: {{ $monitor.kafkaExporter.job | default (print (include "kafkaRetention.objectName" $of) "-kafka-exporter") | quote }}
     {{- end }}

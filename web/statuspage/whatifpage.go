@@ -1,0 +1,97 @@
+package statuspage
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/model"
+	queries "kafka-retention-exporter/query"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/query/selector"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+// trialForm is the data of the template "trial". Age and Size are retention.ms and retention.bytes as they were typed.
+type trialForm struct {
+	Topic, Age, Size string
+	Topics           []string
+}
+
+// whatIfPage is the data of whatif.html.
+type whatIfPage struct {
+	frame
+	Trial  trialForm
+	Facts  []input
+	Error  string
+	Answer *trialAnswer // It is nil until the form has a topic and a limit.
+}
+
+type trialAnswer struct {
+	Level, Verdict, Text, Disk string
+	// Command and Change are empty unless the change is safe.
+	Command topicconfig.Command
+	Change  configChange
+}
+
+var levelByExit = map[int]string{answers.ExitSafe: "level-safe", answers.ExitRisk: "level-critical", answers.ExitUnsure: "level-warning"}
+
+// ServeWhatIf shows what other limits would do to a topic. It sends requests to Kafka, so the page never refreshes itself.
+func (p *Pages) ServeWhatIf(w http.ResponseWriter, req *http.Request) {
+	s, params := p.scene(), req.URL.Query()
+	form := trialForm{strings.TrimSpace(params.Get("topic")), params.Get("retention.ms"), params.Get("retention.bytes"), s.topicNames(selector.Selector{})}
+	page := whatIfPage{frame: p.frame(s.View, "Try a retention", selector.Selector{}), Trial: form, Facts: s.topicSummary(form.Topic)}
+	page.Refresh = 0
+	changes, err := limitChanges(params)
+	code := http.StatusOK
+	switch {
+	case err != nil:
+		page.Error, code = err.Error(), http.StatusBadRequest
+	case form.Topic == "" && len(changes) > 0:
+		page.Error, code = "the topic is missing", http.StatusBadRequest
+	case len(changes) > 0:
+		page.Answer = p.try(req.Context(), s, form.Topic, changes)
+		question := url.Values{"topic": {form.Topic}}
+		for _, change := range changes {
+			question.Add("set", change.String())
+		}
+		page.JSONURL = "api/v1/whatif?" + question.Encode()
+	}
+	p.render(w, req, s.Login(), code, "whatif.html", page)
+}
+
+// limitChanges returns a change for each field of the form that is not empty.
+func limitChanges(params url.Values) (changes []advice.Change, _ error) {
+	for _, key := range topicconfig.Keys() {
+		if value := strings.TrimSpace(params.Get(string(key))); value != "" {
+			change, err := queries.NewChange(string(key), value)
+			if err != nil {
+				return nil, err
+			}
+			changes = append(changes, change)
+		}
+	}
+	return changes, nil
+}
+
+func (p *Pages) try(ctx context.Context, s scene, topic string, changes []advice.Change) *trialAnswer {
+	result, now := s.Fresh(), p.cfg.Now()
+	outcome := queries.WhatIf(ctx, result, now, p.cfg.LogReader, advice.Question{Topic: topic, Changes: changes, Factor: queries.DefaultFactor})
+	whatIf := answers.NewWhatIf([]advice.Outcome{outcome}, queries.DefaultFactor)
+	var text strings.Builder
+	_ = whatIf.Summary(&text, now) // A Builder does not fail.
+	answer := &trialAnswer{Level: levelByExit[whatIf.Exit], Verdict: whatIf.Verdict(), Text: text.String()}
+	only := queries.Filter{Selector: selector.Selector{Topics: model.Select(topic)}}
+	answer.Disk = queries.Plan(result, now, only, 0, changes, advice.PlanHorizon.Duration()).BeforeAndAfter()
+	if whatIf.Exit == answers.ExitSafe {
+		var entries []topicconfig.Entry
+		for _, change := range changes {
+			entries = append(entries, topicconfig.Entry{Name: change.Name, Value: change.Value})
+		}
+		answer.Command = topicconfig.SetLimits(topic, s.Snapshot.Topics[topic], entries...)
+		answer.Change = s.changeOf("whatif", topic, answer.Command)
+	}
+	return answer
+}
