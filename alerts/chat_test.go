@@ -17,6 +17,11 @@ func withLabels(alert map[string]any, labels map[string]string) map[string]any {
 	return alert
 }
 
+func ownedBy(owner string, alert map[string]any) map[string]any {
+	alert["labels"].(map[string]string)["owner"] = owner
+	return alert
+}
+
 // end resolves alerts at the next postAll.
 func end(alerts ...map[string]any) {
 	for _, alert := range alerts {
@@ -54,6 +59,10 @@ func TestChatCountsAndDescribesOnlyOpenAlerts(t *testing.T) {
 		"several groups": {
 			[]map[string]any{endingWarning("LossPredicted", "a"), open("b"), open("c")},
 			"2 consumer groups have alerts", "- b has HalfUsed on orders in 2h\n- c has HalfUsed on orders in 2h\nhttp://exporter/",
+		},
+		"several groups of one owner": {
+			[]map[string]any{ownedBy("a&b", open("b")), ownedBy("a&b", open("c"))},
+			"2 consumer groups have alerts", "- b has HalfUsed on orders in 2h\n- c has HalfUsed on orders in 2h\nhttp://exporter/?owner=a%26b",
 		},
 		"alerts without titles": {
 			[]map[string]any{withoutTitle(endingWarning("LossPredicted", "a")), withoutTitle(open("c"))},

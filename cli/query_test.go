@@ -212,6 +212,7 @@ func TestQueriesAgainstARunningExporter(t *testing.T) {
 	}
 	for filter, want := range map[string]int{
 		"--group.include=slow": answers.ExitRisk, "--group.exclude=slow": answers.ExitSafe, "--topic.include=kept": answers.ExitSafe, "--group.include=nobody": answers.ExitUnsure,
+		"--group=slow": answers.ExitRisk, "--q=FAST": answers.ExitSafe, "--topic=kept": answers.ExitSafe, "--owner=nobody": answers.ExitUnsure,
 	} {
 		if code, out, errOut := runCLI(t, "check", from, "--within=168h", filter); code != want || errOut != "" {
 			t.Errorf("%s: exit %d, want %d\n%s%s", filter, code, want, out, errOut)
@@ -219,6 +220,23 @@ func TestQueriesAgainstARunningExporter(t *testing.T) {
 	}
 	if _, p := runJSON[answers.Plan](t, "plan", from, "--topic=orders", "--rate=1000"); p.Topics[0].Partitions[0].Least != 604_800_000 {
 		t.Errorf("%+v", p)
+	}
+	if _, p := runJSON[answers.Plan](t, "plan", from, "--topic=orders", "--topic=kept"); len(p.Topics) != 2 {
+		t.Errorf("%+v", p)
+	}
+	for outage, want := range map[string]int{"1d": answers.ExitSafe, "3d": answers.ExitRisk} {
+		code, out, _ := runCLI(t, "whatif", from, "--topic=orders", "--set=retention.ms=2d", "--outage="+outage)
+		if code != want || !strings.Contains(out, "Outage that its readers survive: 7d now, and 2d after the change.") {
+			t.Errorf("an outage of %s: exit %d\n%s", outage, code, out)
+		}
+	}
+	if code, out, errOut := runCLI(t, "report", from, "--group=fast"); code != answers.ExitSafe || !strings.Contains(out, "- `fast` keeps up.") || strings.Contains(out, "slow") {
+		t.Errorf("exit %d\n%s%s", code, out, errOut)
+	}
+	for flag, want := range map[string]string{"--owner=nobody": "no group or topic matches", "--since=31d": "at most 30d"} {
+		if code, _, errOut := runCLI(t, "report", from, flag); code != answers.ExitUnsure || !strings.Contains(errOut, want) {
+			t.Errorf("%s: exit %d, %s", flag, code, errOut)
+		}
 	}
 	if code, _, errOut := runCLI(t, "plan", from, "--set=x"); code != answers.ExitUnsure || !strings.Contains(errOut, "400") {
 		t.Errorf("exit %d, %s", code, errOut)

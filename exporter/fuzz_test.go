@@ -20,14 +20,14 @@ func FuzzRequest(f *testing.F) {
 		"", "q=orders&page=2", "page=-1&risk=soon&state=stalled", "group=g&topic=t&partition=0", "partition=99999999999",
 		"within=24h", "within=-1ns", "topic=orders&set=retention.ms=1000&factor=2", "topic=t&set==&set=x&factor=NaN", "topic=t&rate=1e309",
 		"q=%3Cscript%3Ealert(1)%3C/script%3E", "group=%22%3E%3Cb%3E&topic=%3Ci%3E&partition=0", "q=%ff%00", "q=a;b", "%zz", "0=%3C/a",
-		"group=billing", "group=reports&name=reports",
+		"topic=%3Cb%3E&retention.ms=1d&since=%3Ci%3E", "group=billing", "group=reports&name=reports",
 	} {
 		f.Add(q)
 	}
 	now := model.Instant(1_700_000_000_000)
 	handler := handlerAt(f, now)
 	paths := []string{
-		"/", "/group", "/pair", "/topics", "/metrics", "/metrics/kafka_exporter",
+		"/", "/group", "/pair", "/topics", "/report", "/whatif", "/api/v1/report", "/metrics", "/metrics/kafka_exporter",
 		"/api/v1/forecasts", "/api/v1/losses", "/api/v1/history", "/api/v1/recovery", "/api/v1/rollback", "/api/v1/check", "/api/v1/whatif", "/api/v1/plan",
 	}
 	allowed := []int{http.StatusOK, http.StatusBadRequest, http.StatusNotFound, http.StatusServiceUnavailable}

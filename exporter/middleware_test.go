@@ -49,6 +49,9 @@ func TestConcurrentQueriesAreLimited(t *testing.T) {
 	if refused.Code != http.StatusServiceUnavailable || refused.Header().Get("Retry-After") == "" {
 		t.Errorf("query over the limit: status %d, headers %v", refused.Code, refused.Header())
 	}
+	if got := r.Get("/whatif?topic=orders&retention.ms=1d").Code; got != http.StatusServiceUnavailable {
+		t.Errorf("the form has the status %d while queries are blocked", got)
+	}
 	for _, path := range []string{"/metrics", "/", "/api/v1/forecasts", "/-/healthy", "/-/ready"} {
 		if got := r.Get(path).Code; got != http.StatusOK {
 			t.Errorf("%s: status %d while queries are blocked", path, got)

@@ -54,7 +54,7 @@ func (s scope) severityColumn() column {
 	names := words(map[string]string{"0": "no alert", "1": "info", "2": "warning", "3": "critical", "1.5": lost, "2.5": lost, "3.5": lost})
 	severity := clusters.of("verdict_severity")
 	alert := clusters.where(`alert="RecordsLost"`).of("verdict_alert")
-	isRecent := fmt.Sprintf("%s or %s or increase(%s[15m]) > 0", alert, clusters.where(`risk=~"losing|lost|skipped"`).of("verdict_severity"), s.of("group_lost_records_total"))
+	isRecent := fmt.Sprintf("%s or %s or increase(%s[15m]) > 0", alert, clusters.where(`risk=~"next_deletion|lost|skipped_records"`).of("verdict_severity"), s.of("group_lost_records_total"))
 	withLoss := fmt.Sprintf("%s + 0.5 and on (%s, owner) %s and on (%s) (%s) and on (%s) %s > 0",
 		severity, byGroup, alert, byGroupAndTopic, isRecent, byGroupAndTopic, s.of("group_lost_records_total"))
 	expr := maxBy(byGroupAndTopic, fmt.Sprintf("%s or %s or 0 * %s", withLoss, severity, s.judged()))

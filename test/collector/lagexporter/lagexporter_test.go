@@ -69,6 +69,7 @@ func TestInPlaceOfALagExporter(t *testing.T) {
 	s.start()
 	s.wantEverything(time.Now().Add(offsetsDelay), 1, 2, 3)
 	s.awaitAlerts(oldAlerts, "NoNewRecords")
+	s.wantSeriesOfStrimzi()
 
 	t.Log("a member leaves, a leader moves and a backlog arrives")
 	leaving.Close()
@@ -152,8 +153,8 @@ global: {scrape_interval: 5s, evaluation_interval: 5s}
 rule_files: [%q, %q]
 scrape_configs:
   - {job_name: kafka-retention, static_configs: [{targets: [%[3]q]}]}
-  - {job_name: kafka-exporter, metrics_path: %[4]s, static_configs: [{targets: [%[3]q]}]}
-`, write("rules.yml", string(rules)), old, listen, exporter.KafkaExporterPath))
+%s
+`, write("rules.yml", string(rules)), old, listen, s.jobOfTheGuide(listen)))
 }
 
 // awaitAlerts waits until exactly these of the selected alerts fire. The names must be sorted.
@@ -244,7 +245,7 @@ func (s *scene) want(deadline time.Time, parts ...samples) samples {
 func (s *scene) wantEverything(deadline time.Time, brokers ...int32) {
 	s.t.Helper()
 	k := s.kafka
-	want := s.want(deadline, s.brokers(brokers...), k.metadata(), k.lags(partitions), s.membersAtRest(),
+	want := s.want(deadline, s.brokers(brokers...), k.metadata(), k.lags(partitions), s.membersAtRest(), k.states(),
 		k.offsets("oldest_offset", "earliest"), k.offsets("current_offset", "latest"))
 	if got := s.scrape(); !maps.Equal(got, want) {
 		s.t.Errorf("the exporter has %v\nwant %v", got, want)

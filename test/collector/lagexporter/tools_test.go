@@ -101,10 +101,10 @@ func (k tools) lags(partitions int) samples {
 			r, committed := rows[strconv.Itoa(partition)]
 			sum := fmt.Sprintf(`_sum{consumergroup=%q,topic="orders"}`, group)
 			out["kafka_consumergroup_lag"+sum] += r.lag
+			out["kafka_consumergroup_current_offset"+sum] += r.offset
 			if !committed {
 				r = row{-1, -1}
 			}
-			out["kafka_consumergroup_current_offset"+sum] += r.offset
 			labels := fmt.Sprintf(`{consumergroup=%q,partition="%d",topic="orders"}`, group, partition)
 			out["kafka_consumergroup_current_offset"+labels], out["kafka_consumergroup_lag"+labels] = r.offset, r.lag
 		}
@@ -119,6 +119,17 @@ func (k tools) members() samples {
 		fields := strings.Fields(line)
 		if len(fields) > 0 && fields[0] != "GROUP" && fields[0] != "Consumer" {
 			out[fmt.Sprintf(`kafka_consumergroup_members{consumergroup=%q}`, fields[0])] = k.number(fields[len(fields)-1])
+		}
+	}
+	return out
+}
+
+// states returns the state that kafka-consumer-groups.sh shows for each group.
+func (k tools) states() samples {
+	out := samples{}
+	for _, line := range k.run("kafka-consumer-groups.sh", "--list", "--state") {
+		if fields := strings.Fields(line); len(fields) == 2 && fields[0] != "GROUP" {
+			out[fmt.Sprintf(`kafka_consumergroup_state{consumergroup=%q,state=%q}`, fields[0], fields[1])] = 1
 		}
 	}
 	return out

@@ -30,6 +30,7 @@ func TestManyIdleGroups(t *testing.T) {
 	url := startExporter(t, groups)
 	t.Run("commands", func(t *testing.T) { testCommands(t, url, groups) })
 	t.Run("forecasts", func(t *testing.T) { testForecasts(t, url, groups) })
+	t.Run("report", func(t *testing.T) { testReport(t, url, groups) })
 	t.Run("pages", func(t *testing.T) { testPages(t, url, groups) })
 }
 
@@ -68,6 +69,18 @@ func testForecasts(t *testing.T, url string, groups int) {
 				t.Errorf("%d pairs, want %d", got, want)
 			}
 		})
+	}
+}
+
+// testReport logs the time, and checks that the report is short and says what it has folded.
+func testReport(t *testing.T, url string, groups int) {
+	for _, path := range []string{"/report", "/api/v1/report?format=markdown"} {
+		began := time.Now()
+		text, err := io.ReadAll(get(t, url+path))
+		t.Logf("%s: %d kB in %v", path, len(text)/1000, time.Since(began).Round(time.Millisecond))
+		if folded := "These are the first 10 of " + human.Int(groups/2); err != nil || !bytes.Contains(text, []byte(folded)) || len(text) > maxPageBytes {
+			t.Errorf("%s is too long, or lacks %q: %v\n%.3000s", path, folded, err, text)
+		}
 	}
 }
 

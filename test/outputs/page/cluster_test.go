@@ -64,6 +64,7 @@ type cluster struct {
 	topics           map[string]topic
 	groups           map[string][]consumer
 	offsetsRetention model.Millis // 0 is Kafka's default
+	name             string       // the value of --cluster.name
 	policy           string       // of protect; empty for the plain exporter
 	overrides        string       // the text of the overrides file, if any
 
@@ -231,7 +232,7 @@ func serve(t *testing.T, c *cluster, polls int) *testServer {
 	t.Helper()
 	c.now = begin
 	forecasts := predictor.New(predictor.Config{Poll: pollEvery, ClockTolerance: 1000})
-	cfg := exporter.Config{PollInterval: pollEvery.Duration(), LocalURL: "http://localhost:10059"}
+	cfg := exporter.Config{PollInterval: pollEvery.Duration(), LocalURL: "http://localhost:10059", ClusterName: c.name}
 	cfg.Cluster.SizesEvery = time.Minute
 	if c.overrides != "" {
 		cfg.Alerts.OverridesFile = filepath.Join(t.TempDir(), "overrides.yml")

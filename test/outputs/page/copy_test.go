@@ -15,11 +15,17 @@ import (
 // copyCommand presses the button of the command block with the given index, and returns what can then be pasted.
 func (b *tab) copyCommand(index int) string {
 	b.t.Helper()
-	b.run(fmt.Sprintf(`window.button = document.querySelectorAll("pre")[%d].querySelector("button"); button.focus()`, index))
+	b.copyBy(fmt.Sprintf(`document.querySelectorAll("pre")[%d].querySelector("button")`, index))
+	return b.paste()
+}
+
+// copyBy presses the button that an expression gives, and waits until it has copied.
+func (b *tab) copyBy(button string) {
+	b.t.Helper()
+	b.run("window.button = " + button + "; button.focus()")
 	b.run(`window.label = ""; new MutationObserver((_, self) => { label = button.textContent; self.disconnect(); }).observe(button, {childList: true})`)
 	b.do(chromedp.KeyEvent(kb.Enter))
 	b.await(`label === "Copied"`)
-	return b.paste()
 }
 
 // paste returns what is on the clipboard.

@@ -73,14 +73,15 @@ func recordCrowd(t *testing.T) []byte {
 	return samples.Bytes()
 }
 
-// severalTopics is a group that has lost records of one topic, will lose some of a second, and keeps up with a third.
+// severalTopics is a group that has lost records of one topic, will lose some of a second that had a loss long ago,
+// and keeps up with a third.
 const severalTopics = `kafka_retention_up 1
 kafka_retention_verdicts{severity="critical"} 2
 kafka_retention_verdict_alert{alert="RecordsLost",consumergroup="wide",topic="(several: RecordsLost, critical)",severity="critical",message="Recover it."} +Inf
-kafka_retention_verdict_severity{consumergroup="wide",topic="lost"} 3
-kafka_retention_verdict_severity{consumergroup="wide",topic="next"} 3
+kafka_retention_verdict_severity{consumergroup="wide",topic="lost",risk="next_deletion"} 3
+kafka_retention_verdict_severity{consumergroup="wide",topic="next",risk="retention"} 3
 kafka_retention_group_lost_records_total{consumergroup="wide",topic="lost"} 15
-kafka_retention_group_lost_records_total{consumergroup="wide",topic="next"} 0
+kafka_retention_group_lost_records_total{consumergroup="wide",topic="next"} 7
 kafka_retention_group_lost_records_total{consumergroup="wide",topic="calm"} 0
 kafka_retention_group_priority{consumergroup="wide",topic="lost",expected="true"} 3
 kafka_retention_group_priority{consumergroup="wide",topic="next",expected="true"} 3

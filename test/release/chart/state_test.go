@@ -161,3 +161,16 @@ func TestTheMetricsOfKafkaExporterGetAJobOfTheirOwn(t *testing.T) {
 		}
 	}
 }
+
+func TestTheMetricsOfKafkaExporterGetTheLabelsOfStrimzi(t *testing.T) {
+	for values, want := range map[string]string{"{}": " ", "{namespace: kafka}": "kafka main", "{namespace: kafka, cluster: mine}": "kafka mine"} {
+		o := renderedFrom(t, "serviceMonitor: {enabled: true, kafkaExporter: {enabled: true, strimzi: "+values+"}}")
+		labels := map[string]string{}
+		for _, relabeling := range o.monitors[0].Spec.Endpoints[1].RelabelConfigs {
+			labels[relabeling.TargetLabel] = *relabeling.Replacement
+		}
+		if got := labels["namespace"] + " " + labels["strimzi_io_cluster"]; got != want {
+			t.Errorf("%s: the labels are %q, want %q", values, got, want)
+		}
+	}
+}
