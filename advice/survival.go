@@ -49,7 +49,7 @@ func (z *sizing) byReader(report *forecast.Report, knowsLimits bool) []ReaderFit
 			fit = ReaderFit{Survives: model.Known(survives), LimitedBy: limitedBy}
 			byLag[lag] = fit
 		}
-		if lasts, expire := z.offsetsLast(r, report).Get(); expire && lasts < fit.Survives.Or(0) {
+		if lasts, expire := offsetsLast(z.known, r, report).Get(); expire && lasts < fit.Survives.Or(0) {
 			fit.Survives, fit.LimitedBy = model.Known(lasts), ByOffsetsExpiry
 		}
 		fit.Behavior = r
@@ -59,15 +59,15 @@ func (z *sizing) byReader(report *forecast.Report, knowsLimits bool) []ReaderFit
 }
 
 // offsetsLast returns for how long a reader's committed offsets last after its usual pause, if they can expire.
-func (z *sizing) offsetsLast(r readers.Behavior, report *forecast.Report) model.Maybe[model.Millis] {
-	lasts, pause := report.Groups[r.Group].OffsetsRetention, r.Time.Usual-z.known.Delay
+func offsetsLast(t readers.Topic, r readers.Behavior, report *forecast.Report) model.Maybe[model.Millis] {
+	lasts, pause := report.Groups[r.Group].OffsetsRetention, r.Time.Usual-t.Delay
 	return model.MaybeOf(max(0, lasts-pause), lasts > 0)
 }
 
 // groupsThatExpire returns the readers whose committed offsets do not last for their period and the outage.
 func (z *sizing) groupsThatExpire(report *forecast.Report) (groups []string) {
 	for _, r := range z.known.Readers {
-		if r.Standing.IsExpected() && z.offsetsLast(r, report).Or(z.Outage) < z.Outage {
+		if r.Standing.IsExpected() && offsetsLast(z.known, r, report).Or(z.Outage) < z.Outage {
 			groups = append(groups, r.Group)
 		}
 	}
@@ -79,13 +79,17 @@ func (z *sizing) groupsThatExpire(report *forecast.Report) (groups []string) {
 type Survival struct {
 	HasReaders    bool
 	Before, After model.Maybe[model.Millis]
+	// OffsetsLast is the outage after which the first reader's offsets expire. Before and After are no longer.
+	OffsetsLast model.Millis
 }
 
-func survivalOf(t readers.Topic, logs []changedLog) (out Survival) {
+func survivalOf(t readers.Topic, logs []changedLog, report *forecast.Report) Survival {
+	out := Survival{OffsetsLast: model.UnlimitedAge}
 	var usual topicconfig.Limits
 	for _, r := range t.Readers {
 		if r.Standing.IsExpected() {
 			out.HasReaders, usual = true, usual.Longest(r.Usual())
+			out.OffsetsLast = min(out.OffsetsLast, offsetsLast(t, r, report).Or(model.UnlimitedAge))
 		}
 	}
 	under := func(settingsOf func(changedLog) model.Settings) model.Maybe[model.Millis] {
@@ -95,7 +99,7 @@ func survivalOf(t readers.Topic, logs []changedLog) (out Survival) {
 			limits, isKnown = limits.Shortest(own), isKnown && (own.Size < 0 || l.ByteRate.IsKnown())
 		}
 		survives, _ := survivedOutage(t, limits, settingsOf(logs[0]), usual)
-		return model.MaybeOf(survives, isKnown)
+		return model.MaybeOf(min(survives, out.OffsetsLast), isKnown)
 	}
 	out.Before = under(func(l changedLog) model.Settings { return l.Settings })
 	out.After = under(func(l changedLog) model.Settings { return l.proposed })

@@ -206,7 +206,7 @@ func WhatIf(q Question, logs []forecast.Log, now model.Instant) Outcome {
 	slices.SortFunc(out.Losing, func(a, b Loss) int {
 		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Key.Partition, b.Key.Partition))
 	})
-	out.Smallest, out.Survival = q.smallest(question, changed), survivalOf(topic, changed)
+	out.Smallest, out.Survival = q.smallest(question, changed), survivalOf(topic, changed, q.Poll.Report)
 	out.Notes = append(out.Notes, q.assumptions(changed, out.Safe)...)
 	return out
 }

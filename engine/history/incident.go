@@ -17,7 +17,7 @@ type Incident struct {
 	// IsInexact is set if the entry of its beginning or its end was omitted. That time is then a bound of the omitted entries.
 	IsInexact bool
 	Paged     bool
-	// Cause is the first that an alert gave. Topics are those of the alert with the most.
+	// Cause is the first that an alert gave, apart from an unknown rate. Topics are those of the alert with the most.
 	Cause  verdict.Cause
 	Topics Topics
 }
@@ -59,7 +59,9 @@ func incidentFrom(e, omitted Entry) Incident {
 
 func (in *Incident) add(e Entry) {
 	in.Paged = in.Paged || e.Kind == Paged || e.Kind == PageEnded
-	in.Cause = cmp.Or(in.Cause, e.Cause)
+	if in.Cause == "" || in.Cause == verdict.Behind {
+		in.Cause = cmp.Or(e.Cause, in.Cause)
+	}
 	if e.Topics.Count > in.Topics.Count {
 		in.Topics = e.Topics
 	}

@@ -54,6 +54,8 @@ type Survival struct {
 	BeforeMs Number `json:"before_ms"`
 	// AfterMs is that time after the change, where -1 is unlimited.
 	AfterMs Number `json:"after_ms"`
+	// ByOffsetsExpiry is true if `after_ms` is the time after which committed offsets expire, which no topic config changes.
+	ByOffsetsExpiry bool `json:"by_offsets_expiry,omitempty"`
 	// TooShortForMs is the outage that was asked about, if `after_ms` is less.
 	TooShortForMs int64 `json:"too_short_for_ms,omitempty"`
 }
@@ -184,7 +186,7 @@ func (a WhatIf) Surviving(outage model.Millis) WhatIf {
 		case !survives.AfterMs.IsKnown():
 			o.Unsure = append(slices.Clip(o.Unsure), "topic "+o.Topic+": the outage that its readers survive is unknown")
 		case 0 <= survives.AfterMs.Or(0) && survives.AfterMs.Or(0) < int64(outage):
-			o.Survives = &Survival{survives.BeforeMs, survives.AfterMs, int64(outage)}
+			o.Survives = &Survival{survives.BeforeMs, survives.AfterMs, survives.ByOffsetsExpiry, int64(outage)}
 		}
 		out.add(o)
 	}
@@ -205,8 +207,9 @@ func outcomeOf(o advice.Outcome, factor float64) Outcome {
 			LargestLagMs: int64(o.Smallest.Lag.Time), Group: o.Smallest.Lag.Group, Reasons: o.Smallest.Reasons,
 		},
 	}
-	if o.Survival.HasReaders {
-		out.Survives = &Survival{BeforeMs: LimitedTime(o.Survival.Before), AfterMs: LimitedTime(o.Survival.After)}
+	if s := o.Survival; s.HasReaders {
+		byExpiry := s.After == model.Known(s.OffsetsLast) && s.OffsetsLast != model.UnlimitedAge
+		out.Survives = &Survival{BeforeMs: LimitedTime(s.Before), AfterMs: LimitedTime(s.After), ByOffsetsExpiry: byExpiry}
 	}
 	for _, c := range o.Changes {
 		out.Changes = append(out.Changes, c.String())

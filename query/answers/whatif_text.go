@@ -57,8 +57,13 @@ func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 }
 
 func (o Outcome) writeSurvival(p *printer) {
-	if s := o.Survives; s != nil {
-		p.linef("Outage that its readers survive: %s now, and %s after the change.", s.BeforeMs.duration(), s.AfterMs.duration())
+	s := o.Survives
+	if s == nil {
+		return
+	}
+	p.linef("Outage that its readers survive: %s now, and %s after the change.", s.BeforeMs.duration(), s.AfterMs.duration())
+	if s.ByOffsetsExpiry {
+		p.linef("Their committed offsets then expire, by %s.", advice.ByOffsetsExpiry)
 	}
 }
 

@@ -183,7 +183,7 @@ func (g Group) line() Line {
 	case g.BehindSince.IsKnown():
 		now = "is " + duration(g.LagMs.Or(0)) + " behind, and has lagged since " + minute(g.BehindSince) + "."
 	}
-	if g.LargestLagMs > g.LagMs.Or(0) {
+	if wasLarger := g.LargestLagMs > g.LagMs.Or(0) && duration(g.LargestLagMs) != duration(g.LagMs.Or(0)); wasLarger {
 		now += " Its largest lag was " + duration(g.LargestLagMs) + ", at " + minute(g.LargestLagAt) + "."
 	}
 	survives := duration(g.survives)

@@ -84,7 +84,11 @@ func (p *Pages) try(ctx context.Context, s scene, topic string, changes []advice
 	_ = whatIf.Summary(&text, now) // A Builder does not fail.
 	answer := &trialAnswer{Level: levelByExit[whatIf.Exit], Verdict: whatIf.Verdict(), Text: text.String()}
 	only := queries.Filter{Selector: selector.Selector{Topics: model.Select(topic)}}
-	answer.Disk = queries.Plan(result, now, only, 0, changes, advice.PlanHorizon.Duration()).BeforeAndAfter()
+	disk := queries.Plan(result, now, only, 0, changes, advice.PlanHorizon.Duration())
+	answer.Disk = disk.BeforeAndAfter()
+	if fillsAVolume := disk.Exit == answers.ExitRisk; fillsAVolume && whatIf.Exit == answers.ExitSafe {
+		answer.Level = levelByExit[answers.ExitUnsure]
+	}
 	if whatIf.Exit == answers.ExitSafe {
 		var entries []topicconfig.Entry
 		for _, change := range changes {

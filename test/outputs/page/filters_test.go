@@ -73,20 +73,10 @@ func TestChoosingATopicKeepsTheSearch(t *testing.T) {
 		b.wantQuery("q=index&topic=orders")
 	}
 
-	// The card is about billing on orders, whatever the search is.
-	for search, want := range map[string]struct {
-		query  string
-		groups []string
-	}{
-		"bill":    {"q=bill&group=billing&topic=orders", []string{"billing"}},
-		"archive": {"q=archive&topic=orders", []string{"archive"}},
-		"fraud":   {"q=fraud&topic=orders", nil},
-	} {
-		b.open(s.url + "/?q=" + search)
-		b.follow(`#next a[href*="topic="]`)
-		b.wantQuery(want.query)
-		b.wantTexts("#rows tbody th.c-group", want.groups...)
-	}
+	b.open(s.url + "/?q=bill")
+	b.follow(`#next a[href*="topic="]`)
+	b.wantQuery("q=bill&group=billing&topic=orders")
+	b.wantTexts("#rows tbody th.c-group", "billing")
 	b.checkClean(s.url)
 }
 

@@ -31,7 +31,8 @@ func TestTheHeadlineCountsStoppedGroups(t *testing.T) {
 	b, s := openTab(t), serve(t, c, 40)
 	for path, want := range map[string][]string{
 		"/":                {noAlert, three},
-		"/?q=search":       {noAlert, three, "This includes the groups that the filters below hide."},
+		"/?cause=stalled":  {noAlert, three, "This includes the groups that the filters below hide."},
+		"/?q=search":       {"All is well", "No group in this search has an alert or is close to a loss."},
 		"/?owner=payments": {noAlert + " for the owner payments", "1 group of the owner payments is stopped or stalled with unread records: billing."},
 		"/?owner=search":   {"All is well", "No group of the owner search has an alert or is close to a loss."},
 	} {

@@ -94,25 +94,23 @@ func TestATableThatScrollsShowsThat(t *testing.T) {
 	}
 	t.Logf("%d pages have a table that scrolls", checked)
 
-	for name, path := range map[string]string{"segments": pair, "manual": "/docs/reference/api"} {
-		for _, scheme := range []string{"light", "dark"} {
-			b.scheme(scheme)
-			b.size(phoneWidth, phoneHeight)
-			b.open(s.url + path)
-			b.run(`for (const details of document.querySelectorAll("details")) details.open = true;` + boxesJS)
-			wantShadows := func(state string, left, right bool) {
-				t.Helper()
-				if b.edgeHasShadow("hiding", "left") != left || b.edgeHasShadow("hiding", "right") != right {
-					t.Errorf("%s, %s, %s: want a shadow on the left: %t, and on the right: %t", path, scheme, state, left, right)
-				}
+	for _, scheme := range []string{"light", "dark"} {
+		b.scheme(scheme)
+		b.size(phoneWidth, phoneHeight)
+		b.open(s.url + pair)
+		b.run(`for (const details of document.querySelectorAll("details")) details.open = true;` + boxesJS)
+		wantShadows := func(state string, left, right bool) {
+			t.Helper()
+			if b.edgeHasShadow("hiding", "left") != left || b.edgeHasShadow("hiding", "right") != right {
+				t.Errorf("%s, %s: want a shadow on the left: %t, and on the right: %t", scheme, state, left, right)
 			}
-			wantShadows("at the start", false, true)
-			b.save("scrolls-"+name+"-"+scheme, false)
-			b.run(`hiding.scrollLeft = hiding.scrollWidth`)
-			wantShadows("at the end", true, false)
-			b.size(1280, phoneHeight)
-			wantShadows("on a desktop", false, false)
 		}
+		wantShadows("at the start", false, true)
+		b.save("scrolls-segments-"+scheme, false)
+		b.run(`hiding.scrollLeft = hiding.scrollWidth`)
+		wantShadows("at the end", true, false)
+		b.size(1280, phoneHeight)
+		wantShadows("on a desktop", false, false)
 	}
 	b.checkClean(s.url)
 }

@@ -44,12 +44,12 @@ func TestWhatACardRefersToIsALink(t *testing.T) {
 		}
 	}
 
-	// The search hides the losses on the list itself.
+	// The filter by cause hides the losses on the list itself.
 	for _, c := range []struct{ query, words, heading string }{
 		{"group=flink", "the runbook", "Fix"},
 		{"group=flink", "RecordsLost", "KafkaRetentionRecordsLost"},
 		{"group=flink", "the group's page", "Group flink"},
-		{"group=mailer&q=nothing", "See the losses", "Recent losses"},
+		{"group=mailer&cause=nothing", "See the losses", "Recent losses"},
 	} {
 		b.open(s.url + "/?" + c.query)
 		if b.followText("#next", c.words) && !strings.Contains(eval[string](b, visibleTextJS), c.heading) {

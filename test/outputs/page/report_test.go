@@ -138,7 +138,7 @@ func checkTrial(b *tab, s *testServer) {
 	b.try("payments", "30d")
 	// Three partitions get 31 records of 900 bytes each second.
 	expectText(b, eval[string](b, "location.href"), "#answer", "No group would lose records.", "Disk space now: 6.", "202 GiB",
-		"Outage that its readers survive: 1d now, and 30d after the change.", "--add-config 'retention.ms=2592000000'")
+		"Outage that its readers survive: 1d now, and 7d after the change.", "Their committed offsets then expire", "--add-config 'retention.ms=2592000000'")
 	if refresh := eval[string](b, `document.body.dataset.refresh ?? ""`); refresh != "" && refresh != "0" {
 		b.t.Errorf("the page refreshes itself every %s seconds", refresh)
 	}
@@ -181,11 +181,9 @@ func checkCardFollowsSearch(b *tab, s *testServer) {
 }
 
 func checkControls(b *tab, s *testServer) {
-	b.open(s.url + "/")
-	shown := b.texts(cellOf(connector, "risk") + " a")
 	b.open(s.url + "/?cause=lagging")
 	if groups := b.texts("#rows tbody th.c-group"); !slices.Contains(groups, connector) {
-		b.t.Errorf("the cause %q lists %q", shown, groups)
+		b.t.Errorf("the cause that the page shows as lagging lists %q", groups)
 	}
 
 	b.open(s.url + "/topics?owner=search")
@@ -195,7 +193,7 @@ func checkControls(b *tab, s *testServer) {
 	}
 	b.wantTexts(`#endpoints a[href="api/v1/plan?outage=1h&owner=search"]`, "JSON")
 	b.run("history.back()")
-	b.await(`location.search === "?owner=search" && document.querySelector("#outage").value === "3d"`)
+	b.await(`location.search === "?owner=search" && document.querySelector("#outage")?.value === "3d"`)
 
 	b.open(s.url + "/group?name=billing")
 	if height := eval[float64](b, `document.querySelector("button.copy").offsetHeight`); height < 24 {
@@ -233,7 +231,7 @@ func TestRowsThatLookAlikeKeepTheirPlaces(t *testing.T) {
 		if got := b.texts("#rows tbody th.c-group")[:len(want)]; !slices.Equal(got, want) {
 			t.Errorf("the list begins with %q", got)
 		}
-		if used := b.text(cellOf("archive", "used")); used != "0 %" {
+		if used := b.text(cellOf("archive", "used")); used != "0%" {
 			t.Errorf("a group that keeps up uses %q of the retention", used)
 		}
 		s.poll(1)
@@ -252,10 +250,7 @@ rules:
 `
 	b, s := openTab(t), serve(t, c, 4)
 	b.open(s.url + "/")
-	gaps := b.texts("#protection .gap")
-	if len(gaps) != 2 || !strings.Contains(gaps[0], "rule 2") || !strings.Contains(gaps[1], "rule 3") {
-		t.Errorf("the gaps are %q", gaps)
-	}
+	b.wantTexts("#protection .gap strong", "rule 2", "rule 2, group archive", "rule 2, topic ordres", "rule 3", "rule 3, group fraud", "rule 3, topic payments")
 }
 
 func TestAWarningComesBeforeItsAlternative(t *testing.T) {

@@ -3,6 +3,7 @@ package page
 import (
 	"fmt"
 	"math"
+	"strings"
 	"testing"
 
 	"github.com/chromedp/cdproto/cdp"
@@ -144,7 +145,7 @@ func TestANewCardMovesThePageOnlyFromItsTop(t *testing.T) {
 		want    bool
 	}{
 		"the top":         {"", moves},
-		"the box, typing": {enterJS("q", "e"), stays},
+		"the box, typing": {enterJS("q", "i"), stays},
 		"the box":         {"scrollTo(0, 100)", stays},
 		"the rows":        {"scrollTo(0, 900)", stays},
 	} {
@@ -158,7 +159,9 @@ func TestANewCardMovesThePageOnlyFromItsTop(t *testing.T) {
 		b.wantTexts("#next h2")
 		box := eval[float64](b, boxTopJS)
 		b.pollAndAwait(s, 30)
-		b.wantTexts("#next h2", "Most urgent")
+		if headings := b.texts("#next h2"); len(headings) != 1 || !strings.HasPrefix(headings[0], "Most urgent") {
+			t.Errorf("with the reader at %s, the card has the headings %q", place, headings)
+		}
 		if moved := eval[float64](b, boxTopJS) - box; math.Abs(moved) > 1 != c.want {
 			t.Errorf("with the reader at %s, the box has moved by %.0f px", place, moved)
 		}

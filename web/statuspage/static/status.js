@@ -363,6 +363,10 @@
   keepWordsWhole(document);
   addCopyButtons(document);
   document.addEventListener("click", onCopyClick);
+  // After Back, a browser shows the old answer beside the question that was typed last.
+  addEventListener("pageshow", ({persisted}) => {
+    if (persisted && !form) for (const question of document.forms) question.reset();
+  });
   if (form) startFiltering();
   if (refreshMs) startRefreshing();
 })();
