@@ -165,7 +165,7 @@ func (q querySettings) check(ctx context.Context, b backend) (write func(io.Writ
 	switch {
 	case q.output == "json":
 		exit, writeJSON, err := b.CheckJSON(ctx, q.within)
-		return func(w io.Writer) error { return writeJSON(jsonstream.Indent(w)) }, exit, err
+		return writeJSON, exit, err
 	case fromExporter && !q.detail:
 		check = running.CheckSummary
 	}
@@ -226,5 +226,5 @@ func (q querySettings) print(w io.Writer, out queryResult) error {
 }
 
 func printJSON(w io.Writer, out any) error {
-	return jsonstream.Encode(jsonstream.Indent(w), out, nil)
+	return jsonstream.Encode(w, out, nil, jsonstream.Indented)
 }

@@ -7,7 +7,6 @@ import (
 
 	"kafka-retention-exporter/cli/command"
 	"kafka-retention-exporter/collector/login"
-	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/query/report"
 )
@@ -35,9 +34,6 @@ func runReport(ctx context.Context, s *settings, _ login.Lookup, stdout, _ io.Wr
 	running, err := command.Ask(q.from)
 	if err != nil {
 		return answers.ExitUnsure, err
-	}
-	if q.output == "json" {
-		stdout = jsonstream.Indent(stdout)
 	}
 	if err := running.Report(ctx, only, q.since, q.output, stdout); err != nil {
 		return answers.ExitUnsure, err

@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
+	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query"
@@ -187,7 +188,7 @@ func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check,
 // CheckJSON returns the exit code of Check, and a function that writes its JSON, whose commands have no login option.
 func (c *Cluster) CheckJSON(_ context.Context, within time.Duration) (exit int, write func(io.Writer) error, err error) {
 	check := query.Check(c.engine.ResultUnder(*c.alerts), now(), within, c.filter, false)
-	return check.Exit(), check.WriteJSON, nil
+	return check.Exit(), func(w io.Writer) error { return check.WriteJSON(w, jsonstream.Indented) }, nil
 }
 
 // WhatIf returns what the trials would delete. It looks up the first surviving record of each

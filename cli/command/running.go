@@ -1,6 +1,7 @@
 package command
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 
 	"kafka-retention-exporter/collector/address"
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/query/selector"
@@ -99,7 +101,14 @@ func (r Running) Report(ctx context.Context, only selector.Selector, period time
 		if !strings.Contains(res.Header.Get("Content-Type"), format) {
 			return errNotAnExporter
 		}
-		_, err := io.Copy(w, io.LimitReader(res.Body, int64(exporterLimits.Kept)))
+		text, err := input.ReadAll(res.Body, exporterLimits.Kept)
+		if err != nil {
+			return err
+		}
+		if format == "json" {
+			return jsonstream.Indent(w, bytes.NewReader(text))
+		}
+		_, err = w.Write(text)
 		return err
 	})
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/klauspost/compress/flate"
 
+	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 )
@@ -63,10 +64,7 @@ func (r Running) CheckJSON(ctx context.Context, within time.Duration) (exit int,
 		return answers.ExitUnsure, nil, err
 	}
 	_ = compressor.Close() // writes to a buffer cannot fail
-	return out.Exit, func(w io.Writer) error {
-		_, err := io.Copy(w, flate.NewReader(bytes.NewReader(text.Bytes())))
-		return err
-	}, nil
+	return out.Exit, func(w io.Writer) error { return jsonstream.Indent(w, flate.NewReader(bytes.NewReader(text.Bytes()))) }, nil
 }
 
 // check asks for the result, which into says how to decode.

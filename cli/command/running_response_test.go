@@ -3,6 +3,7 @@ package command
 import (
 	"bytes"
 	"context"
+	"encoding/json/v2"
 	"fmt"
 	"io"
 	"net/http"
@@ -50,8 +51,8 @@ func manyPairs(groups, partitions int) answers.Check {
 	return c
 }
 
-func jsonOf(result any) func(io.Writer) error {
-	return func(w io.Writer) error { return jsonstream.Encode(w, result, nil) }
+func jsonOf(result any, options ...json.Options) func(io.Writer) error {
+	return func(w io.Writer) error { return jsonstream.Encode(w, result, nil, options...) }
 }
 
 func textOf(t *testing.T, write func(io.Writer) error) string {
@@ -101,7 +102,7 @@ func TestSummaryAndJSONDoNotHoldThePairs(t *testing.T) {
 			t.Errorf("%d: %v\n%s\nwant\n%s", i, err, summaryOf(t, got), summaryOf(t, want))
 		}
 		exit, write, err := running.CheckJSON(t.Context(), time.Hour)
-		if err != nil || exit != want.Exit || textOf(t, write) != textOf(t, jsonOf(want)) {
+		if err != nil || exit != want.Exit || textOf(t, write) != textOf(t, jsonOf(want, jsonstream.Indented)) {
 			t.Errorf("%d: the JSON differs: exit %d, %v", i, exit, err)
 		}
 	}

@@ -98,12 +98,17 @@ func TestEncodeNeverHoldsTheTextOfALongInnerList(t *testing.T) {
 }
 
 func TestIndentAgreesWithEncodingJSON(t *testing.T) {
-	_, text := example()
+	d, text := example()
 	var want bytes.Buffer
 	_ = json.Indent(&want, text, "", "  ")
+	var encoded bytes.Buffer
+	err := jsonstream.Encode(&encoded, d, jsonstream.Lists{"items": jsonstream.Items(slices.Values(d.Items))}, jsonstream.Indented)
+	if err != nil || encoded.String() != want.String() {
+		t.Errorf("%v: %.200s", err, &encoded)
+	}
 	for _, from := range []io.Reader{iotest.OneByteReader(bytes.NewReader(text)), bytes.NewReader(want.Bytes())} {
 		var got bytes.Buffer
-		_, err := io.Copy(jsonstream.Indent(&got), from)
+		err := jsonstream.Indent(&got, from)
 		if err != nil || got.String() != want.String() {
 			t.Errorf("%v: %.200s", err, &got)
 		}

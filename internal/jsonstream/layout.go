@@ -11,8 +11,8 @@ import (
 type layout struct {
 	// fields has the indexes of a struct's exported fields, by their JSON names in lower case.
 	fields map[string]int
-	// lists has the indexes of its lists. It is empty unless the type is a struct that can be handled field by field.
-	lists []int
+	// hasList is set if the type is a struct with a list, which can be read field by field.
+	hasList bool
 }
 
 // layouts has a *layout for each reflect.Type.
@@ -40,18 +40,14 @@ func newLayout(t reflect.Type) *layout {
 			tag, _, _ := strings.Cut(field.Tag.Get("json"), ",")
 			l.fields[strings.ToLower(cmp.Or(tag, field.Name))] = i
 		}
-		if field.Type.Kind() == reflect.Slice {
-			l.lists = append(l.lists, i)
-		}
+		l.hasList = l.hasList || field.Type.Kind() == reflect.Slice
 	}
-	if embeds {
-		l.lists = nil
-	}
+	l.hasList = l.hasList && !embeds
 	return l
 }
 
 // hasList reports whether t is a struct that has a list and can be read field by field.
-func hasList(t reflect.Type) bool { return t.Kind() == reflect.Struct && len(layoutOf(t).lists) > 0 }
+func hasList(t reflect.Type) bool { return t.Kind() == reflect.Struct && layoutOf(t).hasList }
 
 // ignored accepts any JSON value.
 type ignored struct{}

@@ -2,6 +2,7 @@ package answers
 
 import (
 	"cmp"
+	"encoding/json/v2"
 	"io"
 	"iter"
 	"slices"
@@ -182,11 +183,11 @@ func collect[T any](items iter.Seq[T], empty []T) []T {
 	return slices.AppendSeq(empty, items)
 }
 
-// WriteJSON writes the JSON of the Check as one line.
-func (c CheckStream) WriteJSON(w io.Writer) error {
+// WriteJSON writes the JSON of the Check.
+func (c CheckStream) WriteJSON(w io.Writer, options ...json.Options) error {
 	return jsonstream.Encode(w, c.rest, jsonstream.Lists{
 		"verdicts": jsonstream.Items(c.verdicts), "risks": jsonstream.Items(c.risks), "unsure": jsonstream.Items(c.unsure),
-	})
+	}, options...)
 }
 
 // checkedPairs has the pairs that check lists, by their index in the report.

@@ -25,7 +25,7 @@ func (s *Server) ServeCheck(w http.ResponseWriter, req *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	httpcache.Stream(w, req, contentType, check.WriteJSON)
+	httpcache.Stream(w, req, contentType, func(to io.Writer) error { return check.WriteJSON(to) })
 }
 
 // ServeWhatIf reports what a config change would delete.
