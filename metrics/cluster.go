@@ -9,7 +9,7 @@ import (
 
 var (
 	up = gauge("up",
-		"1 if the last poll reached at least one broker, else 0. Also 0 if failures other than a missing ACL left it with no group's offsets or no log end.")
+		"1 if the last poll reached a broker, and 0 if not or if failures left it with no group's offsets or no log end. A missing ACL is no such failure.")
 	sidecarUp = gauge("sidecar_up",
 		"kafka_retention_up of a sidecar (--log.dirs) that alone monitors the partitions this broker leads.", "broker")
 	clusterInfo = gauge("cluster_info",

@@ -92,11 +92,11 @@ func readAndWritten() panel {
 func partitions() panel {
 	const byPartition = byTopic + ", partition"
 	pair := groupTopics.where(`partition=~"$partition"`).of
-	return tablePanel(panelInfo{"Partitions", "The forecast for each partition. The estimated loss is when Kafka is expected to delete the segment, which can be later than the group's time left. Safe until is the earliest loss if the group stopped now.", units.NoUnit, 24, 9},
+	return tablePanel(panelInfo{"Partitions", "The forecast for each partition. The estimated loss is when Kafka is expected to delete the segment, which can be later than the group's time left. Earliest deletion is that of an unread record if the group stopped now. Its offsets can expire before that.", units.NoUnit, 24, 9},
 		ascending("Estimated loss in"), neverEmpty(maxBy(byPartition, pair("group_lost_records_total")),
 			label("Topic", "topic", wrapped()...).sized(330), label("Partition", "partition").sized(90),
 			timeLeft("Estimated loss in", timeUntil(minBy(byPartition, pair("group_loss_timestamp_seconds"))), noDeadline),
-			timeColumn("Safe until", minBy(byPartition, pair("group_stopped_loss_floor_timestamp_seconds")), "forever"),
+			timeColumn("Earliest deletion", minBy(byPartition, pair("group_stopped_loss_floor_timestamp_seconds")), "never"),
 			value("Committed offset", units.LocaleFormat, maxBy(byPartition, pair("group_committed_offset"))),
 			value("Unread", units.LocaleFormat, maxBy(byPartition, pair("group_lag_records"))),
 			usedColumn(maxBy(byPartition, pair("group_retention_used_ratio"))),

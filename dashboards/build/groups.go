@@ -47,16 +47,14 @@ func labelsOf(labels, series string) string {
 	return fmt.Sprintf("topk by (%s) (1, %s)", byGroupAndTopic, maxBy(byGroupAndTopic+", "+labels, series))
 }
 
-// severityColumn adds a half while an alert reports a loss of the group, on each topic with a loss of this incident.
-// An alert about several topics does not say which, so their risk or a recent rise of their counter does. The color still shows the severity.
+// severityColumn adds a half while a group is below the log start, and for as long after a loss as its alert lasts.
+// The color still shows the severity.
 func (s scope) severityColumn() column {
 	const lost = "records lost"
 	names := words(map[string]string{"0": "no alert", "1": "info", "2": "warning", "3": "critical", "1.5": lost, "2.5": lost, "3.5": lost})
 	severity := clusters.of("verdict_severity")
-	alert := clusters.where(`alert="RecordsLost"`).of("verdict_alert")
-	isRecent := fmt.Sprintf("%s or %s or increase(%s[15m]) > 0", alert, clusters.where(`risk=~"next_deletion|lost|skipped_records"`).of("verdict_severity"), s.of("group_lost_records_total"))
-	withLoss := fmt.Sprintf("%s + 0.5 and on (%s, owner) %s and on (%s) (%s) and on (%s) %s > 0",
-		severity, byGroup, alert, byGroupAndTopic, isRecent, byGroupAndTopic, s.of("group_lost_records_total"))
+	withLoss := fmt.Sprintf("(%s or %s and on (%s) %s > time() - 900) + 0.5",
+		clusters.where(`risk="next_deletion"`).of("verdict_severity"), severity, byGroupAndTopic, s.of("group_last_lost_timestamp_seconds"))
 	expr := maxBy(byGroupAndTopic, fmt.Sprintf("%s or %s or 0 * %s", withLoss, severity, s.judged()))
 	return value("Severity", units.NoUnit, expr,
 		names, colorText(), property("thresholds", steps(from(2, warning), from(3, bad)).T), property("custom.align", "left")).sized(94)

@@ -124,7 +124,9 @@ func (s section) resolve(name, link string) (url string, served bool) {
 		if target == to.dir {
 			return rootOf(name) + to.route + "/", true
 		}
-		if file, inside := strings.CutPrefix(target, to.dir+"/"); inside && strings.Contains(file, ".md") {
+		file, inside := strings.CutPrefix(target, to.dir+"/")
+		withoutFragment, _, _ := strings.Cut(file, "#")
+		if _, err := fs.Stat(to.files, withoutFragment); inside && err == nil && strings.HasSuffix(withoutFragment, ".md") {
 			return rootOf(name) + to.route + "/" + file, true
 		}
 	}

@@ -83,6 +83,7 @@ kafka_retention_verdict_severity{consumergroup="wide",topic="next",risk="retenti
 kafka_retention_group_lost_records_total{consumergroup="wide",topic="lost"} 15
 kafka_retention_group_lost_records_total{consumergroup="wide",topic="next"} 7
 kafka_retention_group_lost_records_total{consumergroup="wide",topic="calm"} 0
+kafka_retention_group_last_lost_timestamp_seconds{consumergroup="wide",topic="next"} 1000
 kafka_retention_group_priority{consumergroup="wide",topic="lost",expected="true"} 3
 kafka_retention_group_priority{consumergroup="wide",topic="next",expected="true"} 3
 kafka_retention_group_priority{consumergroup="wide",topic="calm",expected="true"} 0

@@ -141,7 +141,7 @@ func (in *incident) groupCases() []panelCase {
 		{name: "group on the summary", visit: visit{groupUID, "var-job=summary&var-group=analytics", in.now}, wants: atEitherDetail},
 		{name: "a released link to a pair", visit: visit{groupUID, "var-job=full&var-group=analytics&var-topic=orders&var-partition=0", in.now}, wants: slices.Concat(atEitherDetail, []want{
 			{"Partitions", "orders 0: Estimated loss in", lasts(in.analyticsLoses.Sub(in.now)).in(red)},
-			{"Partitions", "orders 0: Safe until", in.notAfterLoss()},
+			{"Partitions", "orders 0: Earliest deletion", in.notAfterLoss()},
 			{"Partitions", "orders 0: Committed offset", exactly(analyticsOffset)},
 			{"Partitions", "orders 0: Unread", near(plainNumber, analyticsLag, 1)},
 		})},
