@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 // Each case introduces one problem into the healthy cluster.
@@ -24,11 +25,10 @@ func TestFindings(t *testing.T) {
 			c.configure(func(s *model.Settings) { s.SegmentMs, s.SegmentBytes = 30*day, 200*mib }) // 200 MiB at 1000 B/s are 58 h
 		}, "'segment.ms=21600000'"},
 		{advice.FutureTimestamp, "a week ahead", func(c *cluster) {
-			c.outlook.Blocker = model.Known(model.OffsetAndTimestamp{Offset: 300, Timestamp: noon.Add(7 * day), Found: true})
-			c.outlook.Behind = model.Known(model.Offset(350))
+			c.outlook.Blocker = model.Known(logs.Blocker{Offset: 300, Timestamp: noon.Add(7 * day), NextSegment: model.Known(model.Offset(350))})
 		}, `"offset":350`},
 		{advice.FutureTimestamp, "in the active segment", func(c *cluster) {
-			c.outlook.Blocker = model.Known(model.OffsetAndTimestamp{Offset: 300, Timestamp: noon.Add(7 * day), Found: true})
+			c.outlook.Blocker = model.Known(logs.Blocker{Offset: 300, Timestamp: noon.Add(7 * day)})
 		}, "'segment.ms=1000,segment.bytes=1048576' #"},
 		{advice.BrokersDisagree, "another default", func(c *cluster) {
 			c.configure(func(s *model.Settings) { s.RetentionMsSource = model.SourceStatic })

@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 // configValue returns the value that a command sets for a config.
@@ -83,8 +84,7 @@ func TestSizeLimitThatWouldDelete(t *testing.T) {
 // The first fix deletes a segment, so it must name the groups that have not read it.
 func TestFutureTimestampFixNamesAffectedGroups(t *testing.T) {
 	c := healthy()
-	c.outlook.Blocker = model.Known(model.OffsetAndTimestamp{Offset: 300, Timestamp: noon.Add(7 * day), Found: true})
-	c.outlook.Behind = model.Known(model.Offset(350))
+	c.outlook.Blocker = model.Known(logs.Blocker{Offset: 300, Timestamp: noon.Add(7 * day), NextSegment: model.Known(model.Offset(350))})
 	c.groups["g"].Offsets.Put(c.part.Key, model.ReadAt(model.Commit{Offset: 150}, noon))
 	if cure := firstFix(t, c.findings(), advice.FutureTimestamp); !strings.HasSuffix(cure, ", including records that group g has not read") {
 		t.Errorf("cure %q", cure)
@@ -169,7 +169,7 @@ func TestNoFixSetsAConfigToTheValueThatItHas(t *testing.T) {
 		}, "# segment.bytes is small enough already"},
 		"segment.ms and segment.bytes": {advice.FutureTimestamp, func(c *cluster) {
 			c.configure(func(s *model.Settings) { s.SegmentMs, s.SegmentBytes = second, mib })
-			c.outlook.Blocker = model.Known(model.OffsetAndTimestamp{Offset: 300, Timestamp: noon.Add(7 * day), Found: true})
+			c.outlook.Blocker = model.Known(logs.Blocker{Offset: 300, Timestamp: noon.Add(7 * day)})
 		}, "# segment.ms and segment.bytes are small enough already"},
 		"message.timestamp.type": {advice.OldTimestamps, func(c *cluster) {
 			c.configure(func(s *model.Settings) { s.TimestampType = model.LogAppendTime })

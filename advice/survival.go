@@ -33,16 +33,21 @@ func survivedOutage(t readers.Topic, limits topicconfig.Limits, s model.Settings
 	return records, string(topicconfig.RetentionMs)
 }
 
+// lagBeforeOutage returns a reader's usual lag, or its backlog if that is larger.
+func lagBeforeOutage(r readers.Behavior) topicconfig.Limits {
+	if r.Usual().Age+r.Backlog.Age == 0 {
+		return r.Usual()
+	}
+	return r.Usual().Longest(r.Backlog)
+}
+
 // byReader returns TopicFit.ByReader. Without knowsLimits, it has only the readers' habits.
 func (z *sizing) byReader(report *forecast.Report, knowsLimits bool) []ReaderFit {
 	settings, _ := z.topic.settings()
 	fits := make([]ReaderFit, len(z.known.Readers))
 	byLag := map[topicconfig.Limits]ReaderFit{} // Most readers have the same lag, and the search under retention.bytes is slow.
 	for i, r := range z.known.Readers {
-		lag := r.Usual().Longest(topicconfig.Limits{Age: r.Backlog.Age})
-		if lag.Age > 0 {
-			lag.Size = max(lag.Size, r.Backlog.Size)
-		}
+		lag := lagBeforeOutage(r)
 		fit, isKnown := byLag[lag]
 		if !isKnown && knowsLimits {
 			survives, limitedBy := survivedOutage(z.known, z.present, settings, lag)
@@ -74,7 +79,7 @@ func (z *sizing) groupsThatExpire(report *forecast.Report) (groups []string) {
 	return groups
 }
 
-// Survival is the outage that a topic's readers survive with their usual lag, before and after a change. It may be
+// Survival is the outage that a topic's readers survive with their usual or present lag, before and after a change. It may be
 // model.UnlimitedAge.
 type Survival struct {
 	HasReaders    bool
@@ -88,7 +93,7 @@ func survivalOf(t readers.Topic, logs []changedLog, report *forecast.Report) Sur
 	var usual topicconfig.Limits
 	for _, r := range t.Readers {
 		if r.Standing.IsExpected() {
-			out.HasReaders, usual = true, usual.Longest(r.Usual())
+			out.HasReaders, usual = true, usual.Longest(lagBeforeOutage(r))
 			out.OffsetsLast = min(out.OffsetsLast, offsetsLast(t, r, report).Or(model.UnlimitedAge))
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 func TestFaultyTimestampsAreNamedAsTheCause(t *testing.T) {
@@ -18,7 +19,7 @@ func TestFaultyTimestampsAreNamedAsTheCause(t *testing.T) {
 			c, record := healthy(), model.OffsetAndTimestamp{Offset: 100, Timestamp: timestamp, Found: true}
 			c.part.Oldest, c.outlook.Newest, c.pairs[0].Backlog.NextTimestamp = model.ReadAt(record, noon), model.Known(timestamp), model.Known(timestamp)
 			if timestamp > noon {
-				c.outlook.Blocker = model.Known(record)
+				c.outlook.Blocker = model.Known(logs.Blocker{Offset: record.Offset, Timestamp: timestamp})
 			}
 			found := c.findings()
 			if len(found) != 1 || !strings.Contains(found[0].Evidence, want) || absurd.MatchString(fmt.Sprint(found)) {

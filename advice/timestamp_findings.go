@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -30,7 +31,7 @@ func futureTimestamp(t *topic, w clusterView) (Finding, bool) {
 				Commented("rejects new records like it; existing ones stay until they expire"),
 		)
 		if fault, faulty := model.TimestampFaultOf(r.Timestamp, w.now); faulty {
-			f.Evidence = faultEvidence(p, r, fault)
+			f.Evidence = faultEvidence(p, model.OffsetAndTimestamp{Offset: r.Offset, Timestamp: r.Timestamp}, fault)
 			f.Consequence = "Neither its segment nor any later one is ever deleted by age."
 		}
 		return f, true
@@ -43,7 +44,7 @@ func futureTimestamp(t *topic, w clusterView) (Finding, bool) {
 // the next segment. An active segment must therefore roll first. segment.ms does not roll it if the
 // future timestamp is in its first batch, so the command lowers segment.bytes too.
 func unblockCommand(topic string, p *partition, w clusterView) topicconfig.Command {
-	base, closed := p.Behind.Get()
+	base, closed := p.Blocker.Or(logs.Blocker{}).NextSegment.Get()
 	if !closed && p.settings.SegmentMs <= minSegmentAge && p.settings.SegmentBytes <= minSegmentSize {
 		return topicconfig.Remark("segment.ms and segment.bytes are small enough already: wait until the active segment has rolled, and run check again")
 	}

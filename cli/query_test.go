@@ -224,9 +224,10 @@ func TestQueriesAgainstARunningExporter(t *testing.T) {
 	if _, p := runJSON[answers.Plan](t, "plan", from, "--topic=orders", "--topic=kept"); len(p.Topics) != 2 {
 		t.Errorf("%+v", p)
 	}
-	for outage, want := range map[string]int{"1d": answers.ExitSafe, "3d": answers.ExitRisk} {
-		code, out, _ := runCLI(t, "whatif", from, "--topic=orders", "--set=retention.ms=2d", "--outage="+outage)
-		if code != want || !strings.Contains(out, "Outage that its readers survive: 7d now, and 2d after the change.") {
+	// slow is nearly five hours behind, and the offsets of both groups expire after a week.
+	for outage, want := range map[string]int{"1d": answers.ExitSafe, "10d": answers.ExitRisk} {
+		code, out, _ := runCLI(t, "whatif", from, "--topic=orders", "--set=retention.ms=14d", "--outage="+outage)
+		if code != want || !strings.Contains(out, "Outage that its readers survive: 6d 19h now, and 7d after the change.") {
 			t.Errorf("an outage of %s: exit %d\n%s", outage, code, out)
 		}
 	}

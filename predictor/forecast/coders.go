@@ -106,14 +106,15 @@ func codeOutlook(c *rows.Coder, o *logs.Outlook) {
 	codeOutlookHead(c, &o.WriteRate, &o.Basis)
 	c.Floats(&o.ByteRate, &o.DayRate)
 	rows.Maybe(c, &o.NextBytes, &o.Active)
-	rows.Maybe(c, &o.FailoverLogStart, &o.Behind)
+	rows.Maybe(c, &o.FailoverLogStart)
 	rows.Maybe(c, &o.Lifetime, &o.Delay)
 	c.Instants(&o.NextDeletion, &o.Overdue, &o.Newest, &o.Rose)
 	blocker, blocked := o.Blocker.Get()
-	c.Flags(&blocked, &blocker.Found)
+	c.Flags(&blocked)
 	if blocked {
 		rows.Int(c, &blocker.Offset)
 		rows.Int(c, &blocker.Timestamp)
+		rows.Maybe(c, &blocker.NextSegment)
 	}
 	o.Blocker = model.MaybeOf(blocker, blocked)
 	surge, surges := o.Surge.Get()

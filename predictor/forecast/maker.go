@@ -40,8 +40,9 @@ type Observer interface {
 // Report forecasts each entry of the index as of now. It leaves out the losses and what to read next. All groups on a partition
 // share one calculation of the segments' deletion times.
 func (m *Maker) Report(index *readers.Index, now model.Instant, observer Observer) *Report {
-	r := &Report{At: now, UnknownGroups: map[string]Reason{}, Groups: groupOutlooks(index), IdleSince: idleSince(index), FormerTopics: index.Groups.FormerTopics()}
-	r.WaitingTopics, r.ExpiredAndLeft, r.Successors = index.Groups.WaitingTopics(), index.ExpiredAndLeft, index.Successors
+	r := &Report{At: now, UnknownGroups: map[string]Reason{}, Groups: groupOutlooks(index), IdleSince: idleSince(index)}
+	r.WithoutOffsets = TopicsWithoutOffsets{Former: index.Groups.FormerTopics(), Waiting: index.Groups.WaitingTopics()}
+	r.ExpiredAndLeft, r.Successors = index.ExpiredAndLeft, index.Successors
 	for _, g := range index.WithoutEntries {
 		if reason := whyNoPairs(g); reason != 0 {
 			r.UnknownGroups[g.Name] = reason

@@ -22,12 +22,8 @@ type Report struct {
 	Groups map[string]GroupOutlook
 	// IdleSince has, for each group with offsets and without members, the time since which no poll has seen a member or a new commit.
 	// That is 0 if none ever has.
-	IdleSince map[string]model.Instant
-	// FormerTopics has, by group, the sorted topics on which offsets of it have gone, and which it is not known to have left.
-	FormerTopics map[string][]string
-	// WaitingTopics has, by group, the sorted topics on which it has never had an offset, although records were waiting while its
-	// members had the topic.
-	WaitingTopics map[string][]string
+	IdleSince      map[string]model.Instant
+	WithoutOffsets TopicsWithoutOffsets
 	// ExpiredAndLeft has the groups that have left a topic with unread records, and whose offsets there have since expired. They
 	// have no forecast on it.
 	ExpiredAndLeft map[model.ReaderKey]bool
@@ -53,6 +49,15 @@ type Report struct {
 	DroppedLosses []losses.Dropped
 
 	packed packedReport
+}
+
+// TopicsWithoutOffsets has the topics that groups may read although they have no offset there.
+type TopicsWithoutOffsets struct {
+	// Former has, by group, the sorted topics on which offsets of it have gone, and which it is not known to have left.
+	Former map[string][]string
+	// Waiting has, by group, the sorted topics on which it has never had an offset, although records were waiting while its
+	// members had the topic.
+	Waiting map[string][]string
 }
 
 // With returns a copy of the report that has the given forecasts and outlooks in place of its own.

@@ -22,12 +22,8 @@ type Outlook struct {
 	FailoverLogStart model.Maybe[model.Offset]
 	// Newest is an upper bound on the record timestamps in the log. If no upper bound is known yet but a record with a
 	// future timestamp has been found, Newest is that record's timestamp.
-	Newest model.Maybe[model.Instant]
-	// Blocker is the first record whose timestamp is so far in the future that it blocks deletion by retention.ms.
-	Blocker model.Maybe[model.OffsetAndTimestamp]
-	// Behind is the base offset of the segment after the one that holds Blocker, a record with a far-future timestamp. It
-	// is unknown if that record is in the active segment.
-	Behind model.Maybe[model.Offset]
+	Newest  model.Maybe[model.Instant]
+	Blocker model.Maybe[Blocker]
 	// Rose is when the high watermark was last seen to rise. It is unknown if no poll has seen a rise.
 	Rose      model.Maybe[model.Instant]
 	Active    model.Maybe[model.Bytes]  // Active is the size of the active segment.
@@ -40,6 +36,14 @@ type Outlook struct {
 	// Surge is known only while traffic is far above its usual rate.
 	Surge model.Maybe[Surge]
 	Basis Basis // Basis lists the ways in which missing inputs simplify all forecasts on this partition.
+}
+
+// Blocker is the first record of a log whose timestamp is so far in the future that it blocks deletion by retention.ms.
+type Blocker struct {
+	Offset    model.Offset
+	Timestamp model.Instant
+	// NextSegment is the base offset of the segment after the record's. It is unknown if the record is in the active segment.
+	NextSegment model.Maybe[model.Offset]
 }
 
 // ReplicaOutlook is what retention will do next to a replica whose segment files the exporter reads.
@@ -88,9 +92,8 @@ func (v *View) Outlook() Outlook {
 	}
 	future, hasFuture := log.Times().FirstSince(v.Now)
 	if hasFuture && retention.Timed(log.Settings()) && retention.Blocks(future.Timestamp, log.Settings().RetentionMs, v.Now) {
-		// This record's future timestamp blocks deletion. Behind is the base offset of the segment after its own.
-		out.Blocker = model.Known(future)
-		_, out.Behind = v.State.Bases().Around(future.Offset)
+		_, nextSegment := v.State.Bases().Around(future.Offset)
+		out.Blocker = model.Known(Blocker{future.Offset, future.Timestamp, nextSegment})
 	}
 	if bases := v.State.Bases().All(); len(bases) > 0 && v.State.Bases().Complete(log) {
 		activeBytes, known := log.BytesFrom(bases[len(bases)-1])

@@ -125,11 +125,12 @@ func (p Plan) rateNotes() (lines []string) {
 	return lines
 }
 
-// BeforeAndAfter says in sentences what the topics take now and will need, and whether the volumes hold that.
-func (p Plan) BeforeAndAfter() string {
+// BeforeAndAfter says in sentences what the topics take now, and will need without and with a change.
+func (p Plan) BeforeAndAfter(unchanged Plan) string {
 	now := totalOf(p.Topics, func(t TopicNeed) total { return t.Now.total() })
 	now.incomplete = now.incomplete || len(p.Topics) == 0
-	sentences := append([]string{"Disk space now: " + now.bytes() + ".", p.verdict()}, p.rateNotes()...)
+	before := unchanged.needed()
+	sentences := append([]string{"Disk space now: " + now.bytes() + ", and " + before.bytes() + " once the present limits are reached.", p.verdict()}, p.rateNotes()...)
 	return strings.Join(sentences, " ")
 }
 

@@ -48,7 +48,7 @@ type Outcome struct {
 	NotFound bool `json:"not_found,omitempty"`
 }
 
-// Survival is the longest outage without a loss that may follow the usual lag of a topic's readers.
+// Survival is the longest outage without a loss that may follow the usual or present lag of a topic's readers.
 type Survival struct {
 	// BeforeMs is that time under the present config, where -1 is unlimited.
 	BeforeMs Number `json:"before_ms"`

@@ -300,8 +300,8 @@ func (a WhatIf) Verdict() string {
 		text = fmt.Sprintf("%s would lose records on %s.", human.Count(len(groups), "group"), human.Count(len(topics), "topic"))
 	case len(tooShort) > 0:
 		outage := human.Duration(model.Millis(tooShort[0].Survives.TooShortForMs))
-		text = "No group would lose records now, but the readers of " + human.Names(tooShort, "topic", func(o Outcome) string { return o.Topic }) +
-			" would in an outage of " + outage + "."
+		text = "The readers of " + human.Names(tooShort, "topic", func(o Outcome) string { return o.Topic }) +
+			" would not survive an outage of " + outage + "."
 	case a.Exit == ExitUnsure:
 		text = "Cannot tell whether a group would lose records."
 	}

@@ -140,11 +140,11 @@ func (r *Report) alertLine(a Alert) Line {
 		where = sentence.Format("%s and "+human.Count(a.Topics-1, "other topic"), where)
 	}
 	left := wording.TimeLeft(a.verdict, a.loss, r.At.Or(0))
-	if a.loss == "" && a.Deadline.Or(model.Forever) != model.Forever {
-		left = "time left: " + left
+	if a.loss == "" && a.Deadline.Or(0) != model.Forever {
+		left = "time left if nothing changes: " + left
 	}
 	facts := clauses(wording.Loss(a.loss), left, causeClause(a.verdict.Cause))
-	return Line{Group: a.Group, Text: sentence.Format("%s on %s: %s.", sentence.Words(verbs[a.Severity]), where, sentence.Words(facts))}
+	return Line{Group: a.Group, Text: sentence.Format("%s on %s with %s: %s.", sentence.Words(verbs[a.Severity]), where, sentence.Words(string(a.verdict.Alerts[0].Name)), sentence.Words(facts))}
 }
 
 // These put a severity into words.

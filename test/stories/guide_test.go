@@ -8,7 +8,6 @@ import (
 
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
-	"kafka-retention-exporter/verdict/wording"
 )
 
 // guideOnGroups returns a section of the guide's page on groups.
@@ -33,13 +32,11 @@ func lastVerdict(t *testing.T, s *story, text, group string) verdict.Verdict {
 	return verdictOf(s.exporter.engine.Last(), group)
 }
 
-func TestTheGuideFindsEachKindOfDeadGroup(t *testing.T) {
-	step := guideOnGroups(t, "Clear out dead groups")
+func TestTheReportFindsEachKindOfDeadGroup(t *testing.T) {
 	for _, kind := range []string{"", "kip848", "assign"} {
-		story := "topic orders\ngroup dead orders " + kind + "\n1h stop dead\n1d exporter start\n1d16m end\n"
-		cause := wording.Cause(lastVerdict(t, newStory(), story, "dead").Cause)
-		if !strings.Contains(step, `"`+cause+`"`) {
-			t.Errorf("the guide does not name the cause %q of a dead group of the kind %q", cause, kind)
+		story := "topic orders\ngroup dead orders " + kind + "\n1h stop dead\n1d exporter start\n1d16m report\n1d16m end\n"
+		if text, err := newStory().play(story); err != nil || !strings.Contains(text, "has shown no member and no progress for 15m") {
+			t.Errorf("the kind %q: %v\n%s", kind, err, text)
 		}
 	}
 }

@@ -298,7 +298,7 @@ func (p *Planner) addGaps(plan *Plan, s *survey) {
 		}
 		isSettled[t.Topic] = t.hasOffset || !t.isCovered && t.From < t.To
 	}
-	for _, topic := range p.report.FormerTopics[plan.Group] {
+	for _, topic := range p.report.WithoutOffsets.Former[plan.Group] {
 		_, exists := p.snapshot.Topics[topic]
 		needsNone := p.UsesEarliest(plan.Group, topic) || p.in.Readers.Of(p.snapshot, plan.Group, topic).Exempt()
 		if exists && !isSettled[topic] && !needsNone && plan.Kind != model.KindShare {

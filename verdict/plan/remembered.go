@@ -32,7 +32,7 @@ func (p *Planner) rememberedToMove(group string) iter.Seq[string] {
 // mayNeverCommit reports whether a group may read a topic without ever committing there.
 func (p *Planner) mayNeverCommit(r Reader) bool {
 	t := p.report.Remembered.Group(r.Group).Topic(r.Topic)
-	hasWaited := slices.Contains(p.report.WaitingTopics[r.Group], r.Topic) || t != nil && t.Why == remembered.NoCommitWhileWaiting
+	hasWaited := slices.Contains(p.report.WithoutOffsets.Waiting[r.Group], r.Topic) || t != nil && t.Why == remembered.NoCommitWhileWaiting
 	return hasWaited && !r.Requirement.Required()
 }
 

@@ -47,7 +47,7 @@ func (p *Pages) ServeReport(w http.ResponseWriter, req *http.Request) {
 	if errors.Is(err, report.ErrNothingSelected) {
 		code = http.StatusNotFound
 	}
-	page.Trial.Topics = s.topicNames(only)
+	page.Trial.Topics, page.Trial.Owners = s.topicNames(only), only.Owners
 	page.Trial.Topic = firstOf(page.Trial.Topics)
 	p.render(w, req, s.Login(), code, "report.html", page)
 }

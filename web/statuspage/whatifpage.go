@@ -18,6 +18,7 @@ import (
 type trialForm struct {
 	Topic, Age, Size string
 	Topics           []string
+	Owners           []string // These are passed on, so that the links of the answer lead back to the team.
 }
 
 // whatIfPage is the data of whatif.html.
@@ -41,8 +42,9 @@ var levelByExit = map[int]string{answers.ExitSafe: "level-safe", answers.ExitRis
 // ServeWhatIf shows what other limits would do to a topic. It sends requests to Kafka, so the page never refreshes itself.
 func (p *Pages) ServeWhatIf(w http.ResponseWriter, req *http.Request) {
 	s, params := p.scene(), req.URL.Query()
-	form := trialForm{strings.TrimSpace(params.Get("topic")), params.Get("retention.ms"), params.Get("retention.bytes"), s.topicNames(selector.Selector{})}
-	page := whatIfPage{frame: p.frame(s.View, "Try a retention", selector.Selector{}), Trial: form, Facts: s.topicSummary(form.Topic)}
+	team := selector.Selector{Owners: selector.Parse(params).Owners}
+	form := trialForm{strings.TrimSpace(params.Get("topic")), params.Get("retention.ms"), params.Get("retention.bytes"), s.topicNames(team), team.Owners}
+	page := whatIfPage{frame: p.frame(s.View, "Try a retention", team), Trial: form, Facts: s.topicSummary(form.Topic)}
 	page.Refresh = 0
 	changes, err := limitChanges(params)
 	code := http.StatusOK
@@ -85,7 +87,7 @@ func (p *Pages) try(ctx context.Context, s scene, topic string, changes []advice
 	answer := &trialAnswer{Level: levelByExit[whatIf.Exit], Verdict: whatIf.Verdict(), Text: text.String()}
 	only := queries.Filter{Selector: selector.Selector{Topics: model.Select(topic)}}
 	disk := queries.Plan(result, now, only, 0, changes, advice.PlanHorizon.Duration())
-	answer.Disk = disk.BeforeAndAfter()
+	answer.Disk = disk.BeforeAndAfter(queries.Plan(result, now, only, 0, nil, 0))
 	if fillsAVolume := disk.Exit == answers.ExitRisk; fillsAVolume && whatIf.Exit == answers.ExitSafe {
 		answer.Level = levelByExit[answers.ExitUnsure]
 	}

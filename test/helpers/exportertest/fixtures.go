@@ -179,7 +179,7 @@ func VariedReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 				Basis:        logs.TimeOnly | logs.Arrival,
 				NextDeletion: model.Known(now + 90_500), NextBytes: model.Known(model.Bytes(4096)), ByteRate: model.Known(1000.0), WriteRate: model.Known(10.0),
 				FailoverLogStart: model.Known(model.Offset(67)), Lifetime: model.Known(model.Millis(10_800_500)),
-				Blocker: model.Known(model.OffsetAndTimestamp{Offset: 33, Timestamp: now + 7*86_400_000, Found: true}), Behind: model.Known(model.Offset(40)),
+				Blocker: model.Known(logs.Blocker{Offset: 33, Timestamp: now + 7*86_400_000, NextSegment: model.Known(model.Offset(40))}),
 			},
 			{Topic: "changes", Partition: 7}: {NextDeletion: model.Known(model.Forever)},
 			{Topic: "secret"}:                {NextDeletion: model.Known(now + 1000), FailoverLogStart: model.Known(model.Offset(5))}, // stale

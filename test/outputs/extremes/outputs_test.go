@@ -241,7 +241,7 @@ func (s served) command(path string, result printable) {
 var (
 	tag         = regexp.MustCompile(`<[^>]*>`)
 	planSection = regexp.MustCompile(`(?s)<section id="plan".*?</section>`)
-	pageCommand = regexp.MustCompile(`<code class="command[^"]*">([^<]*)</code>`)
+	pageCommand = regexp.MustCompile(`(?:<p class="caution">(Note: [^<]*)</p>\s*<pre>)?<code class="command[^"]*">([^<]*)</code>`)
 )
 
 // page checks a status page and returns its text.
@@ -255,9 +255,9 @@ func (s served) checkHTML(path, source string) string {
 	text := html.UnescapeString(tag.ReplaceAllString(source, " "))
 	s.checkText(path, text)
 	for _, found := range pageCommand.FindAllStringSubmatch(source, -1) {
-		command := html.UnescapeString(found[1])
+		noteBefore, command := html.UnescapeString(found[1]), html.UnescapeString(found[2])
 		if strings.Contains(command, "kafka-configs.sh") {
-			s.checkCommand(command, command)
+			s.checkCommand(command, noteBefore+" "+command)
 		} else {
 			s.checkCommand(command, text)
 		}

@@ -118,6 +118,8 @@ func checkReport(b *tab, s *testServer) {
 		b.t.Errorf("the button copies\n%s\nand the API has\n%s", got, want)
 	}
 	expectText(b, s.url+"/report?owner=search", "#report-topics", "exports has no known reader")
+	b.try("exports", "2d")
+	b.wantTexts(`#endpoints a[href="report?owner=search"]`, "Report")
 	b.checkClean(s.url)
 	expectText(b, s.url+"/report?owner=paymnets", "#report", "no group or topic matches")
 	expectText(b, s.url+"/report?since=31d", "#report", "must be at most 30d")
@@ -137,7 +139,7 @@ func checkTrial(b *tab, s *testServer) {
 	b.follow(`#fits a[href^="whatif"]`)
 	b.try("payments", "30d")
 	// Three partitions get 31 records of 900 bytes each second.
-	expectText(b, eval[string](b, "location.href"), "#answer", "No group would lose records.", "Disk space now: 6.", "202 GiB",
+	expectText(b, eval[string](b, "location.href"), "#answer", "No group would lose records.", "Disk space now: 6.", "GiB once the present limits are reached", "202 GiB",
 		"Outage that its readers survive: 1d now, and 7d after the change.", "Their committed offsets then expire", "--add-config 'retention.ms=2592000000'")
 	if refresh := eval[string](b, `document.body.dataset.refresh ?? ""`); refresh != "" && refresh != "0" {
 		b.t.Errorf("the page refreshes itself every %s seconds", refresh)
