@@ -85,7 +85,7 @@ func (p *Pages) try(ctx context.Context, s scene, topic string, changes []advice
 	var text strings.Builder
 	_ = whatIf.Summary(&text, now) // A Builder does not fail.
 	answer := &trialAnswer{Level: levelByExit[whatIf.Exit], Verdict: whatIf.Verdict(), Text: text.String()}
-	only := queries.Filter{Selector: selector.Selector{Topics: model.Select(topic)}}
+	only := queries.Filter{Topics: model.Select(topic)}
 	disk := queries.Plan(result, now, only, 0, changes, advice.PlanHorizon.Duration())
 	answer.Disk = disk.BeforeAndAfter(queries.Plan(result, now, only, 0, nil, 0))
 	if fillsAVolume := disk.Exit == answers.ExitRisk; fillsAVolume && whatIf.Exit == answers.ExitSafe {

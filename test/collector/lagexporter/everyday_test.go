@@ -52,7 +52,7 @@ func followGuide(t *testing.T, c *kafkatest.Cluster, binary, other string) *scen
 	flags := regexp.MustCompile("`(--poll[^`]+)`").FindStringSubmatch(step)[1]
 	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(step, -1)
 	listen, rules := fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t)), filepath.Join(t.TempDir(), "rules.yml")
-	c.Must(os.WriteFile(rules, []byte(blocks[1][1]), 0o600))
+	c.Must(os.WriteFile(rules, []byte(blocks[2][1]), 0o600))
 	config := strings.ReplaceAll(blocks[0][1], "localhost:10059", listen) + fmt.Sprintf(
 		"  - {job_name: other, scrape_interval: 15s, metrics_path: %s, static_configs: [{targets: [%q]}]}\nrule_files: [%q]\n",
 		exporter.KafkaExporterPath, other, rules)
