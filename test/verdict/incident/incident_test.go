@@ -74,7 +74,7 @@ func serviceStops(in *incident) {
 	}
 
 	page := m.await(pager, "a page about several topics", saying("This concerns"))
-	page.wantSaying(t, group+" has stopped, and will lose records of ", " topics in 4m", "The earliest deadline is on service-orders",
+	page.wantSaying(t, group+" has stopped, and will lose records of ", " topics, on the first in 4m", "The earliest deadline is on service-orders",
 		"Deadline: ", "It has no members", "/group?name="+group)
 	m.awaitSeries(`kafka_retention_verdict_alert{severity="critical", message=~"(?s).*This concerns 4 topics.*"}`)
 	if commands := page.commands(); len(commands) != 1 {

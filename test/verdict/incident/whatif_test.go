@@ -34,11 +34,10 @@ func expiredReaderCounts(in *incident, p programs) {
 	wait.Until(in.t, 2*offsetsRetention, "the exporter reports the expiry", func() bool {
 		return len(m.query(`kafka_retention_verdict_severity{risk="offsets_expired"}`)) > 0
 	})
-	const named = "group dormant: its offsets have expired"
-	if exit, text := m.ask(p, cut...); exit != answers.ExitUnsure || !strings.Contains(text, named) {
+	if exit, text := m.ask(p, cut...); exit != answers.ExitUnsure || !strings.Contains(text, "the offsets of group dormant have expired") {
 		in.t.Errorf("whatif exits with %d:\n%s", exit, text)
 	}
-	if _, text := m.ask(p, "plan", "--outage=1m", "--topic="+l.name); !strings.Contains(text, named) || !strings.Contains(text, "do not shorten") {
+	if _, text := m.ask(p, "plan", "--outage=1m", "--topic="+l.name); !strings.Contains(text, "group dormant: its offsets have expired") || !strings.Contains(text, "do not shorten") {
 		in.t.Errorf("plan says:\n%s", text)
 	}
 }
