@@ -64,7 +64,7 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *forecast.Report, no
 	for t := range topicsOf(s, report) {
 		raises := overrides{plannedAt: now}
 		if isChosen(t.name) {
-			sizing := sizing{OutageQuestion: q, topic: t, known: q.Usage(t.name), forecasts: q.Poll.AsItIs(t.name), seesAllGroups: seesAllGroups}
+			sizing := sizing{OutageQuestion: q, topic: t, known: q.Usage(t.name), seesAllGroups: seesAllGroups}
 			fit := sizing.fit(s, now)
 			if q.ByReader {
 				fit.ByReader = sizing.byReader(report, fit.Keeps.IsKnown())
@@ -131,16 +131,23 @@ func missingOffset(f *forecast.Pair) string {
 	return fmt.Sprintf("group %s: it has unread records on %s/%d, and has never committed there", f.Key.Group, f.Key.Topic, f.Key.Partition)
 }
 
-func pairsOf(forecasts *forecast.TopicReport, n needs) (r topicPairs) {
-	for i := range forecasts.Pairs {
-		f := &forecasts.Pairs[i]
-		if reason := n[f.Key].Reason; !dependsOnOffset(reason) && reason != unread.Uncommitted && reason != unread.Markers {
-			continue
+func pairsOf(p *lowering.Poll, topic string) (r topicPairs) {
+	for pairs := range p.GroupsOn(topic) {
+		name, counts := pairs[0].Key.Group, false
+		group := p.Group(name, topic)
+		for i := range pairs {
+			f := &pairs[i]
+			if reason := group.Records(f).Reason; !dependsOnOffset(reason) && reason != unread.Uncommitted && reason != unread.Markers {
+				continue
+			}
+			counts = true
+			if r.unknown == "" {
+				r.unknown = cmp.Or(unknownOffset(f), missingOffset(f))
+			}
 		}
-		if last := len(r.groups) - 1; last < 0 || r.groups[last] != f.Key.Group {
-			r.groups = append(r.groups, f.Key.Group)
+		if counts {
+			r.groups = append(r.groups, name)
 		}
-		r.unknown = cmp.Or(r.unknown, unknownOffset(f), missingOffset(f))
 	}
 	return r
 }

@@ -7,7 +7,6 @@ import (
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -63,7 +62,6 @@ const (
 type sizing struct {
 	OutageQuestion
 	topic         *topic
-	forecasts     *forecast.TopicReport
 	pairs         topicPairs
 	seesAllGroups bool
 
@@ -78,7 +76,7 @@ type sizing struct {
 func (z *sizing) fit(s *model.Snapshot, now model.Instant) TopicFit {
 	disk, _ := z.topic.need(s, overrides{})
 	out := TopicFit{Topic: z.topic.name, Disk: disk.Now, DiskAt: disk.ReadAt, Watched: z.known.Watched, LastWritten: z.topic.lastWritten()}
-	z.pairs = pairsOf(z.forecasts, needsOf(z.Poll, z.topic.name, z.forecasts))
+	z.pairs = pairsOf(z.Poll, z.topic.name)
 	z.known = z.known.WithGroups(z.pairs.groups)
 	z.readLags(&out)
 	if out.Reason = z.readPartitions(); out.Reason != "" {
@@ -262,7 +260,7 @@ func (z *sizing) whyNoSaving(lower topicconfig.Limits) string {
 	case z.known.Watched < readers.WatchForHabits:
 		return "it must be watched for another " + human.Duration(topicconfig.RoundAge(readers.WatchForHabits-z.known.Watched))
 	}
-	q := lowering.Question{Asker: lowering.WhatIf, Topic: z.topic.name, Present: z.present, Lower: lower, Forecasts: z.forecasts, Habits: z.known}
+	q := lowering.Question{Asker: lowering.WhatIf, Topic: z.topic.name, Present: z.present, Lower: lower, Forecasts: z.Poll.AsItIs(z.topic.name), Habits: z.known}
 	if clauses := wording.Clauses(lowering.Judge(z.Poll, q).Foremost(), 1); len(clauses) > 0 {
 		return clauses[0]
 	}

@@ -2,6 +2,7 @@ package lowering
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 
 	"kafka-retention-exporter/model"
@@ -36,7 +37,7 @@ type Poll struct {
 	// Reviser can repeat the poll's forecasts. It is nil if Report must not be replaced, as in a dry run of protect.
 	Reviser Reviser
 
-	byTopic map[string][]forecast.Reader // byTopic is filled by the first call of AsItIs.
+	byTopic map[string][]forecast.Reader // byTopic is filled by the first call of readersOf.
 }
 
 // Reviser repeats the forecasts of a poll with facts that were learned only after that poll, such as the committed
@@ -74,16 +75,36 @@ func (p *Poll) AllUnder(topic string, limits topicconfig.Limits) *forecast.Topic
 	return cmp.Or(r, &forecast.TopicReport{At: p.Report.At})
 }
 
-// AsItIs returns the poll's forecasts for a topic.
-func (p *Poll) AsItIs(topic string) *forecast.TopicReport {
+func (p *Poll) readersOf(topic string) []forecast.Reader {
 	if p.byTopic == nil {
 		p.byTopic = map[string][]forecast.Reader{}
 		for reader := range p.Report.Readers() {
 			p.byTopic[reader.Key.Topic] = append(p.byTopic[reader.Key.Topic], reader)
 		}
 	}
-	r := &forecast.TopicReport{At: p.Report.At, Partitions: map[model.PartitionKey]logs.Outlook{}}
-	for _, reader := range p.byTopic[topic] {
+	return p.byTopic[topic]
+}
+
+// GroupsOn yields the poll's forecasts for a topic, one group at a time. They are valid only during their iteration.
+func (p *Poll) GroupsOn(topic string) iter.Seq[[]forecast.Pair] {
+	return func(yield func([]forecast.Pair) bool) {
+		var pairs []forecast.Pair
+		for _, reader := range p.readersOf(topic) {
+			if pairs = p.Report.AppendPairs(pairs[:0], reader.From, reader.To); !yield(pairs) {
+				return
+			}
+		}
+	}
+}
+
+// AsItIs returns the poll's forecasts for a topic.
+func (p *Poll) AsItIs(topic string) *forecast.TopicReport {
+	count := 0
+	for _, reader := range p.readersOf(topic) {
+		count += reader.To - reader.From
+	}
+	r := &forecast.TopicReport{At: p.Report.At, Pairs: make([]forecast.Pair, 0, count), Partitions: map[model.PartitionKey]logs.Outlook{}}
+	for _, reader := range p.readersOf(topic) {
 		r.Pairs = p.Report.AppendPairs(r.Pairs, reader.From, reader.To)
 	}
 	for n := range p.Snapshot.Topics[topic].Partitions {

@@ -63,7 +63,7 @@ serviceMonitor:
   labels: {release: prometheus}
   endpoint: {honorLabels: true}
   relabelings: [{targetLabel: region, replacement: north}]
-  kafkaExporter: {enabled: true}
+  kafkaExporter: {enabled: true, strimzi: {namespace: kafka}}
 prometheusRule:
   enabled: true
   labels: {role: alert-rules}
