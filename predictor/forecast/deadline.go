@@ -53,8 +53,9 @@ func (f *Pair) FurtherLoss(outlook logs.Outlook, now model.Instant) Deadline {
 	} else if f.Lag() == model.Known[model.Offset](0) {
 		estimate = Never()
 	}
-	// The estimate assumes that records go on arriving, and keep the active segment.
-	if isIdle := now.Sub(outlook.Rose.Or(now)) > idleLogAfter; isIdle && !f.IfStopped.SegmentEnd.IsKnown() {
+	// The estimate assumes that records go on arriving, and keep the active segment. Only its files show when that expires.
+	isIdle := now.Sub(outlook.Rose.Or(now)) > idleLogAfter
+	if isIdle && !f.IfStopped.SegmentEnd.IsKnown() && !f.IfStopped.ActiveSegmentExpires.IsKnown() {
 		return DeadlineOf(estimate, f.IfStopped.ByAge, f.IfStopped.Floor.Or(now), now)
 	}
 	return f.atAge(estimate, f.IfStopped.ByAge, now)
