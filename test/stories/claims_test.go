@@ -333,6 +333,10 @@ func (c *claim) checkDeleted() error {
 	if (c.hasSkipWithoutCommit() || len(c.firstPolls) > 1) && c.checkCount(recordsGone(c.consumer)) == nil {
 		return nil
 	}
+	// No poll counts what a topic gets before it is deleted during a downtime of the exporter, and the message says so.
+	if mayLackRecords := len(c.firstPolls) > 1 && strings.Contains(c.text.What+c.text.Why, "after its last poll"); mayLackRecords && number(c.values[1]) <= float64(total) {
+		return nil
+	}
 	if stated := model.Offset(number(c.values[1])); total-c.deletedInDoubt() <= stated && stated <= total {
 		return nil
 	}

@@ -34,7 +34,7 @@ func lostText(lost *verdict.LostRecords) string {
 	}
 	switch {
 	case lost.Recreated:
-		return text + " The topic was deleted and created again."
+		return text + " The topic was deleted and created again, so any records after its last poll are lost too."
 	case lost.WereNotDue:
 		return text + " They were not due yet, so look for a call of DeleteRecords or a changed config."
 	}
