@@ -55,7 +55,7 @@ func addStanding(out sampleSet, v *view.View, one *verdict.Verdict) {
 	if lag.CatchUp > 0 {
 		out.add(groupCatchUp, lag.CatchUp.Duration().Seconds(), subject)
 	}
-	out.addTime(groupLastProgress, verdict.LastProgress(one, v.Pair, v.Report.At), subject)
+	out.addTime(groupLastProgress, lag.LastProgress(), subject)
 	if out.opts.Detail != Summary || one.Severity != "" { // Client IDs can change with every start.
 		addMemberLags(out, v, one, subject)
 	}

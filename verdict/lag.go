@@ -25,6 +25,8 @@ type Lag struct {
 
 	inUse   bool // The group is expected to read these partitions.
 	keepsUp bool // The group's commit interval explains the age.
+	// lastProgress is in Unix seconds, or 0. It is set only for a whole topic, and fits into the padding of a Verdict.
+	lastProgress uint32
 }
 
 // Trend is the direction in which a group's backlog changes. Its values appear in the label "trend".
@@ -103,6 +105,7 @@ func (l Lag) IsBehind(poll model.Millis) bool { return l.Backlog() > threshold.N
 // lagOn returns the lag on all of a group's partitions of a topic, without a trend.
 func (e *evaluation) lagOn(pairs []forecast.Pair, requirement unread.Requirement) (lag Lag) {
 	var hasUndated, isCarried bool
+	lastProgress := model.Forever
 	for i := range pairs {
 		f := &pairs[i]
 		own := PairLag(f, requirement)
@@ -110,11 +113,17 @@ func (e *evaluation) lagOn(pairs []forecast.Pair, requirement unread.Requirement
 			own = Lag{Partial: true, inUse: own.inUse}
 		}
 		lag.Add(own)
+		if f.HasStopped(e.now) {
+			lastProgress = min(lastProgress, f.Pace.ProgressAt.Or(model.Forever))
+		}
 		hasUndated = hasUndated || hasNoPosition(f) && f.Unconsumed.Offsets.Or(0) > 0
 		isCarried = isCarried || f.Position.ReadAt.Or(e.now) < e.snapshot.Started && f.Standing.GroupKind != model.KindExternal
 	}
 	lag.Partial = lag.Partial || hasUndated
 	lag.Carried = isCarried
+	if lastProgress != model.Forever {
+		lag.lastProgress = uint32(lastProgress / 1000)
+	}
 	return lag
 }
 
@@ -151,15 +160,6 @@ func BehindSince(v *Verdict, pair func(int) forecast.Pair, now model.Instant, po
 
 // LastProgress returns when a group last advanced on the partition that has waited longest, if it has stopped or stalled with
 // unread records.
-func LastProgress(v *Verdict, pair func(int) forecast.Pair, now model.Instant) (earliest model.Maybe[model.Instant]) {
-	if keepsUp := (v.lag.keepsUp || v.lag.Age == model.Known[model.Millis](0)) && !v.lag.Partial; keepsUp {
-		return earliest
-	}
-	for i := v.From; i < v.To; i++ {
-		f := pair(i)
-		if at, known := f.Pace.ProgressAt.Get(); known && f.HasStopped(now) {
-			earliest = model.Known(min(at, earliest.Or(at)))
-		}
-	}
-	return earliest
+func (l Lag) LastProgress() model.Maybe[model.Instant] {
+	return model.MaybeOf(model.Instant(l.lastProgress)*1000, l.lastProgress != 0)
 }

@@ -34,7 +34,7 @@ group done idle
 	}
 	result, got := s.exporter.engine.Last(), map[string]model.Millis{}
 	for i := range result.Verdicts {
-		if at, isKnown := verdict.LastProgress(&result.Verdicts[i], result.Report.Pair, result.Report.At).Get(); isKnown {
+		if at, isKnown := verdict.LagOf(&result.Verdicts[i]).LastProgress().Get(); isKnown {
 			got[result.Verdicts[i].Group] = at.Sub(sim.Epoch) / sim.Minute
 		}
 	}

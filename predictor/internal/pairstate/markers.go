@@ -79,6 +79,10 @@ func (q *Pair) HasLoneRecord() bool { return q.remainder != nil && q.remainder.H
 func hasLoneRecord(poll *Poll, first model.Offset, now model.Instant) bool {
 	ends := poll.Partition.Log().HighWatermarks()
 	firstPolled, firstEnd, _ := ends.First()
+	// It takes three polls to see a pause, an arrival and another pause.
+	if lastReadCameBy, _ := ends.Passed(int64(first)); now.Sub(lastReadCameBy) < 2*poll.Partition.Log().Poll() {
+		return false
+	}
 	var longestPause model.Millis
 	for offset := max(int64(first), firstEnd); offset < int64(poll.Partition.Log().End()); offset++ {
 		previousBy, _ := ends.Passed(offset)
