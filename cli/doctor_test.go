@@ -44,6 +44,7 @@ func TestDoctorCommand(t *testing.T) {
 }
 
 func TestDoctorNamesARequiredGroupThatDoesNotExist(t *testing.T) {
+	t.Parallel()
 	args := []string{"doctor", "--kafka.brokers=" + kfaketest.Start(t).ListenAddrs()[0]}
 	noVariables := func(string) (string, bool) { return "", false }
 	usual := Run(t.Context(), args, noVariables, io.Discard, io.Discard)

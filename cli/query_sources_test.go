@@ -11,6 +11,7 @@ import (
 )
 
 func TestQueriesNameSourcesWithoutCurrentOffsets(t *testing.T) {
+	t.Parallel()
 	dir, config := t.TempDir(), "group.exclude: .\npositions:\n"
 	for name, text := range map[string]string{
 		"list":  `{"positions": []}`,

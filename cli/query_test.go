@@ -133,6 +133,7 @@ func TestQueriesAgainstACluster(t *testing.T) {
 }
 
 func TestCheckUsesTheAlertSettings(t *testing.T) {
+	t.Parallel()
 	overrides := filepath.Join(t.TempDir(), "overrides.yml")
 	must(t, os.WriteFile(overrides, []byte("overrides:\n- {group: slow, owner: payments}\n"), 0o600))
 	brokers := "--kafka.brokers=" + startIdleCluster(t)

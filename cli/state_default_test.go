@@ -79,6 +79,7 @@ func TestNoStateDirectoryIsCreatedInALogDir(t *testing.T) {
 }
 
 func TestCommandsThatExitCreateNoState(t *testing.T) {
+	t.Parallel()
 	home := t.TempDir()
 	file := filepath.Join(home, ".local/state/kafka-retention-exporter/state")
 	brokers := "--kafka.brokers=" + kfaketest.Start(t).ListenAddrs()[0]

@@ -307,9 +307,17 @@ formatted() {
 	[ -z "$files" ] || { echo "gofmt would change:"; echo "$files"; return 1; }
 }
 
-# finish prints the table and, alone on the last line, the counts: every test and every other step.
+# slowest_tests prints the ten that took longest. Go does not count the time of parallel subtests, so those stand for themselves.
+slowest_tests() {
+	sed -nE 's/.*"Action":"(pass|fail)","Package":"[^/"]*\/?([^"]*)","Test":"([^"]*)".*"Elapsed":([0-9]+).*/\4 \2 \3/p' "$events" |
+		sort -rn | awk 'NR <= 10 {printf "%8d  %s %s\n", $1, $2, $3}'
+}
+
+# finish prints the slowest tests, the table and, alone on the last line, the counts: every test and every other step.
 finish() {
 	local passed failed skipped
+	printf '\n%8s  %s\n' seconds "the slowest tests"
+	slowest_tests
 	printf '\n%-58s %8s  %s\n' step seconds result
 	cat "$table"
 	printf '%-58s %8d\n' "the whole run" $SECONDS
