@@ -53,7 +53,7 @@ func TestReadmeCommands(t *testing.T) {
 				return p.Has(fmt.Sprintf("%s{consumergroup=%q,topic=%q}", endtoend.LossMetric, name, name))
 			})
 			exporter.AwaitPolls(t, 3) // plan needs a produce rate
-		case is("curl"), is("plan"):
+		case is("curl"), is("plan"), is("report"):
 			run(command, 0, name)
 		case is("doctor"):
 			run(command, 0, "The exporter can make 1 full forecast,")
