@@ -25,6 +25,8 @@ type Group struct {
 	Group string `json:"consumergroup"`
 	// LagMs is the age of its oldest unread record. It is null if that is unknown.
 	LagMs answers.Number `json:"lag_ms"`
+	// LagMarginMs is by how much the true age may differ, if the record arrived while the exporter was not polling.
+	LagMarginMs int64 `json:"lag_margin_ms,omitempty"`
 	// BehindSince is about when it last kept up. It is absent unless the group is behind.
 	BehindSince answers.When `json:"behind_since,omitzero"`
 	// LargestLagMs is its largest lag of the last five weeks.
@@ -111,12 +113,14 @@ func (m *maker) group(rows []view.TopicRow, fits map[model.ReaderKey]*advice.Rea
 	}
 	if age, isKnown := lag.BehindBy().Get(); isKnown {
 		g.LagMs.Maybe, g.keepsUp = model.Known(int64(age)), age <= threshold.NoisePolls*m.Interval && !lag.Partial
+		g.LagMarginMs = int64(lag.Margin)
 	}
 	g.SurvivesMs = answers.LimitedTime(model.MaybeOf(g.survives, !g.isPartial))
 	return g
 }
 
 // deadGroup judges a group by all its topics. One that never joins may be running on an idle topic, so it needs unread records.
+// A job seems dead only once its run is longIdle overdue.
 func (m *maker) deadGroup(rows []view.TopicRow, fits map[model.ReaderKey]*advice.ReaderFit) (_ DeadGroup, seemsDead bool) {
 	idleSince, isEmpty := m.Report.IdleSince[rows[0].Group]
 	idle, isLong := m.idleFor(model.MaybeOf(idleSince, idleSince != 0), m.watched)
@@ -126,7 +130,9 @@ func (m *maker) deadGroup(rows []view.TopicRow, fits map[model.ReaderKey]*advice
 	g := DeadGroup{Group: view.LabelValue(rows[0].Group), IdleSince: when(m.at.Add(-idle))}
 	var neverJoins, hasRecords, isJob bool
 	for _, r := range rows {
-		isJob = isJob || fits[r.Key()] != nil && fits[r.Key()].Period > 0
+		if fit := fits[r.Key()]; fit != nil && fit.Period > 0 {
+			isJob = isJob || idle < fit.Period+longIdle
+		}
 		for i := r.From; i < r.To; i++ {
 			f := m.Pair(i)
 			g.Unread += int64(f.Lag().Or(0))

@@ -174,14 +174,18 @@ func (r *Report) incidentLine(in Incident) Line {
 }
 
 func (g Group) line() Line {
-	now := "is " + duration(g.LagMs.Or(0)) + " behind."
+	lag := duration(g.LagMs.Or(0))
+	if g.LagMarginMs > 0 {
+		lag += " ± " + duration(g.LagMarginMs)
+	}
+	now := "is " + lag + " behind."
 	switch {
 	case g.keepsUp:
 		now = "keeps up."
 	case !g.LagMs.IsKnown():
 		now = "has an unknown lag."
 	case g.BehindSince.IsKnown():
-		now = "is " + duration(g.LagMs.Or(0)) + " behind, and has lagged since " + minute(g.BehindSince) + "."
+		now = "is " + lag + " behind, and has lagged since " + minute(g.BehindSince) + "."
 	}
 	if wasLarger := g.LargestLagMs > g.LagMs.Or(0) && duration(g.LargestLagMs) != duration(g.LagMs.Or(0)); wasLarger {
 		now += " Its largest lag was " + duration(g.LargestLagMs) + ", at " + minute(g.LargestLagAt) + "."

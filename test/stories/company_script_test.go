@@ -40,7 +40,8 @@ type companyGroup struct {
 	// replaces is set if it has taken over from a group whose name differs only by a generated ID.
 	replaces bool
 	// period is the time between the runs of a scheduled job, or 0.
-	period model.Millis
+	period   model.Millis
+	hasHabit bool // hasHabit is set if it does not read steadily.
 	// unusedFrom is when its company stopped needing it, if its role says so.
 	unusedFrom model.Millis
 }
@@ -121,6 +122,7 @@ func (s *companyScript) drawGroup(name string) {
 	g := &companyGroup{name: name, role: service}
 	s.groups = append(s.groups, g)
 	readsSteadily := s.oneIn(2)
+	g.hasHabit = !readsSteadily
 	if readsSteadily && s.oneIn(5) {
 		s.drawGeneratedIDs(g)
 		return

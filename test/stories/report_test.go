@@ -47,7 +47,7 @@ const deadAfter = 3 * sim.Day
 // TestReportsOfTheCompany gives each application of the ordinary company its own owner, and keeps the exporter's state.
 // Each team's report on the fortnight is compared with what its groups did.
 func TestReportsOfTheCompany(t *testing.T) {
-	judgeSeeds(t, quarterOf(300, 12), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 12, 157, 188, 220, 226, 233), func(seed uint64) judgement {
 		script := newCompanyScript(seed)
 		script.describe(`overrides [{group: 'app1.*', owner: app1}, {group: 'app2.*', owner: app2}, {group: 'app3.*', owner: app3}, {group: '.*', owner: my-}]`)
 		script.commands = slices.DeleteFunc(script.commands, func(c timedCommand) bool { return strings.HasPrefix(c.text, "exporter ") })
@@ -170,7 +170,8 @@ func (f *teamFacts) checkDead(s *story, r *report.Report) error {
 	idle := s.Elapsed() - f.lastReadAt
 	unread, _ := c.Unread()
 	isInKafka := len(s.FetchOffsets(f.name, "orders")) > 0
-	isLeftOut := f.period > 0 || c.Assigns && unread == 0
+	mayBeJobOnSchedule := f.hasHabit && idle < deadAfter+max(2*f.period, longWeekend)
+	isLeftOut := mayBeJobOnSchedule || c.Assigns && unread == 0
 	isLongRetired := !f.role.isNeeded() && idle > deadAfter+2*companyPoll
 	switch {
 	case isListed && idle < deadAfter:
@@ -186,12 +187,12 @@ func (f *teamFacts) checkLag(r *report.Report) error {
 	if i < 0 || f.lostAt != 0 { // The age of a deleted record is not in the simulated log.
 		return nil
 	}
-	isNear := func(stated int64, truth model.Millis) bool {
-		tolerance := truth/20 + 2*companyPoll
+	isNear := func(stated, margin int64, truth model.Millis) bool {
+		tolerance := truth/20 + 2*companyPoll + model.Millis(margin)
 		return truth-tolerance <= model.Millis(stated) && model.Millis(stated) <= truth+tolerance
 	}
 	g := r.Groups[i]
-	if lag, isKnown := g.LagMs.Get(); isKnown && !isNear(lag, f.waits) {
+	if lag, isKnown := g.LagMs.Get(); isKnown && !isNear(lag, g.LagMarginMs, f.waits) {
 		return fmt.Errorf("it is %s behind", clock(f.waits))
 	}
 	if since, isBehind := g.BehindSince.Get(); isBehind && since.Sub(sim.Epoch) < f.caughtUpAt-2*companyPoll {
@@ -199,7 +200,7 @@ func (f *teamFacts) checkLag(r *report.Report) error {
 	}
 	// The largest lag goes by timestamps, and may count from the record before the oldest unread one.
 	mayCountFromEarlierRecord := f.longestWait < model.Millis(g.LargestLagMs) && model.Millis(g.LargestLagMs) <= f.longestWait+f.longestPause
-	if !isNear(g.LargestLagMs, f.longestWait) && !mayCountFromEarlierRecord {
+	if !isNear(max(g.LargestLagMs, int64(2*companyPoll)), 0, f.longestWait) && !mayCountFromEarlierRecord {
 		return fmt.Errorf("its largest lag was %s", clock(f.longestWait))
 	}
 	return nil

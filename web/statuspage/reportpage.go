@@ -26,7 +26,8 @@ type reportPage struct {
 
 // ServeReport shows the report on the selected groups and topics.
 func (p *Pages) ServeReport(w http.ResponseWriter, req *http.Request) {
-	s, params := p.scene(), req.URL.Query()
+	v, params := p.cfg.View(), req.URL.Query()
+	s := scene{View: v, owners: v.Owners()} // The report needs none of the rows, which are slow to make on a large cluster.
 	only := selector.Parse(params)
 	page := reportPage{
 		frame: p.frame(s.View, "Report", only), Query: query{Selector: only}, Owners: s.ownerOptions(firstOf(only.Owners)),

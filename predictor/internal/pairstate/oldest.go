@@ -20,7 +20,7 @@ func (q *Pair) OldestUnread(part *logstate.Partition) model.Offset {
 		next = log.End()
 	case w.hasSettled(committed):
 		return max(w.FirstRecord, log.Start())
-	case !exact && !q.Assumed() && q.canStopBeforeMarkers():
+	case !exact && !q.Assumed() && !q.HasLoneRecord() && q.canStopBeforeMarkers():
 		next += q.trailingMarkers(log, committed)
 	}
 	return max(q.remainder.FirstRecord(next), log.Start())
