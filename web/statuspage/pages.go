@@ -105,7 +105,7 @@ func (p *Pages) rowsOf(v *view.View) rows {
 		topics, abandoned := topicRows(v)
 		groups := groupRows(topics)
 		status, extensions := extensionsOf(v)
-		p.lastView, p.last = weak.Make(v), rows{topics, groups, abandoned, v.Owners(), status, extensions}
+		p.lastView, p.last = weak.Make(v), rows{topics, groups, abandoned, ownersOf(groups), status, extensions}
 		runtime.AddCleanup(v, p.forget, p.lastView)
 	}
 	return p.last
