@@ -131,7 +131,9 @@ func TestATopicHasTheWorstValuesOfItsPartitions(t *testing.T) {
 func TestTheSummaryLeavesOutSeriesThatNoRuleReads(t *testing.T) {
 	withNextRecord := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		report := mixedReport(s, now)
-		report.Pairs[0].Backlog.NextTimestamp = model.Known(now)
+		for i := range report.Pairs {
+			report.Pairs[i].Backlog.NextTimestamp = model.Known(now)
+		}
 		return report
 	}
 	standard := exporter.Shape{Detail: exporter.Standard, Granularity: exporter.ByTopic}
