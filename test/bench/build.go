@@ -17,15 +17,12 @@ type version struct{ binary, alerts string }
 // versions are the two exporters that a trial compares.
 type versions struct{ release, current version }
 
-// The rule files of the versions. That of the release has the same rules as the working tree has by default.
-const (
-	releaseRules = "compact.rules.yml"
-	currentRules = "rules.yml"
-)
+// rulesFile has the default rules of each version.
+const rulesFile = "rules.yml"
 
-// releaseFlags give the release the detail and the state file that the working tree has by default.
-func releaseFlags(dir, trial string) []string {
-	return []string{"--metrics.detail=summary", "--state.file=" + filepath.Join(dir, trial+".state")}
+// stateFlags give an exporter a state file of its own.
+func stateFlags(dir, name string) []string {
+	return []string{"--state.file=" + filepath.Join(dir, name+".state")}
 }
 
 func buildVersions(ctx context.Context, dir string) (v versions, err error) {

@@ -29,10 +29,10 @@ func compare(ctx context.Context, s scenario, w workspace, r *comparison) error 
 		return &contender{name: name, version: v, forecasts: s.groupTopics(), alerts: s.size, verdicts: firstVerdicts{}, costs: c}
 	}
 	release, summary := summarized("release", v.release, &r.Release), summarized("summary", v.current, &r.Summary)
-	release.flags, release.rules = releaseFlags(w.temp, "kafka"), releaseRules
-	summary.rules = currentRules
+	release.flags, release.rules = stateFlags(w.temp, "kafka"), rulesFile
+	summary.rules = rulesFile
 	full := &contender{
-		name: "full", version: v.current, flags: []string{"--metrics.detail=full"}, rules: currentRules,
+		name: "full", version: v.current, flags: []string{"--metrics.detail=full"}, rules: rulesFile,
 		forecasts: s.pairs(), alerts: s.size, costs: &r.Full,
 	}
 	contenders := []*contender{release, summary, full}

@@ -25,6 +25,7 @@ type contender struct {
 	cpu        time.Duration // of the exporter, at the end of its last poll
 	verdicts   firstVerdicts // nil if they are not compared
 	calmScrape scrape
+	lastScrape scrape // if the schedule scrapes
 	costs      *costs
 	problems   []error // failed checks
 }

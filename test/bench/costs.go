@@ -17,7 +17,7 @@ const (
 type comparison struct {
 	Day, Machine, Prometheus string
 	Size                     size
-	Release                  costs        `json:",omitzero"` // with releaseFlags
+	Release                  costs        `json:",omitzero"`
 	Summary, Full            costs        // the working tree, with its default flags and at full detail
 	Verdicts                 verdictDelay `json:",omitzero"`
 }

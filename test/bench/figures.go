@@ -16,9 +16,11 @@ type figure struct {
 var (
 	incidentRules  = figure{"Rule evaluation, incident", "ms", func(c *costs) float64 { return c.Incident.Prometheus.RuleMs }}
 	calmCPU        = figure{"Exporter CPU per poll and scrape, calm", "ms", func(c *costs) float64 { return c.Calm.cpuPerPoll() }}
+	incidentCPU    = figure{"Exporter CPU per poll and scrape, incident", "ms", func(c *costs) float64 { return c.Incident.cpuPerPoll() }}
 	calmPeak       = figure{"Exporter peak memory, calm", "MB", func(c *costs) float64 { return c.Calm.PeakMB }}
 	incidentPeak   = figure{"Exporter peak memory, incident", "MB", func(c *costs) float64 { return c.Incident.PeakMB }}
 	incidentBroker = figure{"Broker CPU per poll, incident", "ms", func(c *costs) float64 { return c.Incident.brokerPerPoll() }}
+	requests       = figure{"Requests", "", func(c *costs) float64 { return float64(c.Calm.Traffic.requests() + c.Incident.Traffic.requests()) }}
 	calmBroker     = figure{"Broker CPU per poll, calm", "ms", func(c *costs) float64 { return c.Calm.brokerPerPoll() }}
 )
 

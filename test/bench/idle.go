@@ -62,7 +62,7 @@ func compareIdle(ctx context.Context, s idleScenario, w workspace, r *idleCompar
 		return err
 	}
 	defer b.stop()
-	l, err := newLoad(b.Address(), size{Topics: 1})
+	l, err := newLoad(b.Address(), size{Topics: 1, PartitionsPerTopic: 10})
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func compareIdle(ctx context.Context, s idleScenario, w workspace, r *idleCompar
 	if err := s.fill(ctx, l, w.out); err != nil {
 		return err
 	}
-	release := &idleContender{name: "release", binary: v.release.binary, flags: releaseFlags(w.temp, "idle"), cost: &r.Release}
+	release := &idleContender{name: "release", binary: v.release.binary, flags: stateFlags(w.temp, "idle"), cost: &r.Release}
 	current := &idleContender{name: "summary", binary: v.current.binary, cost: &r.Summary}
 	both := []*idleContender{release, current}
 	for _, c := range both {

@@ -34,7 +34,7 @@ func compareKeepUp(ctx context.Context, s scenario, scene keepUpScene, w workspa
 	if err != nil {
 		return err
 	}
-	both := []*contender{{name: "release", version: v.release, flags: releaseFlags(w.temp, scene.name)}, {name: "summary", version: v.current}}
+	both := []*contender{{name: "release", version: v.release, flags: stateFlags(w.temp, scene.name)}, {name: "summary", version: v.current}}
 	*r = keepUpComparison{Day: today(), Machine: machine()}
 	s.topicConfigs = scene.topicConfigs
 	s.lag = func(int) int64 { return recordsPerWrite }

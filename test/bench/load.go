@@ -86,7 +86,7 @@ func (l *load) createTopics(ctx context.Context, configs map[string]*string) err
 		names[i] = topicName(i)
 	}
 	for some := range slices.Chunk(names, topicsPerRequest) {
-		created, err := l.admin.CreateTopics(ctx, partitionsPerTopic, 1, configs, some...)
+		created, err := l.admin.CreateTopics(ctx, int32(l.size.PartitionsPerTopic), 1, configs, some...)
 		if err := errors.Join(err, created.Error()); err != nil {
 			return fmt.Errorf("create topics: %w", err)
 		}
@@ -147,7 +147,7 @@ func (l *load) startIncident() {
 
 // produce sends raw requests, so that one encoded batch serves all partitions.
 func (l *load) produce(ctx context.Context, batch []byte) error {
-	partitions := make([]kmsg.ProduceRequestTopicPartition, partitionsPerTopic)
+	partitions := make([]kmsg.ProduceRequestTopicPartition, l.size.PartitionsPerTopic)
 	for i := range partitions {
 		partitions[i].Partition, partitions[i].Records = int32(i), batch
 	}
@@ -199,7 +199,7 @@ func (l *load) commit(ctx context.Context) error {
 		offsets := kadm.Offsets{}
 		for i := range l.size.TopicsPerGroup {
 			topic := topicName((g*l.size.TopicsPerGroup + i) % l.size.Topics)
-			for p := range int32(partitionsPerTopic) {
+			for p := range int32(l.size.PartitionsPerTopic) {
 				offsets.AddOffset(topic, p, l.end-l.lag(g), -1)
 			}
 		}
@@ -215,7 +215,7 @@ func (l *load) commitIdle(ctx context.Context, groups int) error {
 	workers.SetLimit(32)
 	for g := range groups {
 		partition := kmsg.NewOffsetCommitRequestTopicPartition()
-		partition.Partition, partition.Offset = int32(g%partitionsPerTopic), 1+int64(g)*(l.end-recordsPerWrite)/int64(groups)
+		partition.Partition, partition.Offset = int32(g%l.size.PartitionsPerTopic), 1+int64(g)*(l.end-recordsPerWrite)/int64(groups)
 		request := kmsg.NewPtrOffsetCommitRequest()
 		request.Group = fmt.Sprintf("reader-%08x-0000-4000-8000-000000000000", g)
 		request.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: l.topics[0].Topic, TopicID: l.topics[0].ID, Partitions: []kmsg.OffsetCommitRequestTopicPartition{partition}}}

@@ -47,9 +47,18 @@ func brokerTrials(busy scenario, idle idleScenario, protect protectScenario) []t
 			return compareKeepUp(ctx, busy, keepUpScenes[i], w, &r.KeepUp[i])
 		}}
 	}
+	shape := func(i int) trial {
+		return trial{"shape " + shapes[i].name, func(ctx context.Context, w workspace, r *results) error {
+			s := busy
+			if !w.quick {
+				s.size = shapes[i].size
+			}
+			return compareShape(ctx, s, shapes[i].name, w, &r.Shapes[i])
+		}}
+	}
 	return []trial{
 		{"kafka " + busy.String(), func(ctx context.Context, w workspace, r *results) error { return compare(ctx, busy, w, &r.Cluster) }},
-		keepUp(0), keepUp(1),
+		keepUp(0), keepUp(1), shape(0), shape(1), shape(2),
 		{fmt.Sprint("idle ", idle.groups), func(ctx context.Context, w workspace, r *results) error { return compareIdle(ctx, idle, w, &r.Idle) }},
 		{"protect " + protect.String(), func(ctx context.Context, w workspace, r *results) error {
 			return compareProtect(ctx, protect, w, &r.Protect)

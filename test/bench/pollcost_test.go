@@ -48,7 +48,7 @@ func TestSmallClusterPollCost(t *testing.T) {
 // laggingCluster starts kfake with a day of hourly records and 200 pairs that do not move.
 func laggingCluster(t *testing.T) (address string) {
 	cluster := kfaketest.Start(t, kfaketest.CheckInterval(5*time.Minute))
-	l, err := newLoad(cluster.ListenAddrs()[0], size{10, 10, 2})
+	l, err := newLoad(cluster.ListenAddrs()[0], size{10, 10, 10, 2})
 	must(t, err)
 	defer l.close()
 	var timestamps []time.Time

@@ -45,6 +45,12 @@ func (r *results) checkLimits() error {
 	return errors.Join(errs...)
 }
 
+// limited is a figure with the highest allowed ratio to that of the release.
+type limited struct {
+	figure
+	limit float64
+}
+
 // ratioRows compares the working tree with the release, as far as both were measured.
 func (r *results) ratioRows() (rows [][]string) {
 	add := func(f figure, release, current, limit float64) {
@@ -54,10 +60,7 @@ func (r *results) ratioRows() (rows [][]string) {
 		}
 	}
 	c := &r.Cluster
-	for _, l := range []struct {
-		figure
-		limit float64
-	}{{calmPeak, smallHeap}, {incidentPeak, smallHeap}, {calmCPU, sameTime}, {calmBroker, sameTime}, {incidentBroker, sameTime}, {incidentRules, 1.25}} {
+	for _, l := range []limited{{calmPeak, smallHeap}, {incidentPeak, smallHeap}, {calmCPU, sameTime}, {calmBroker, sameTime}, {incidentBroker, sameTime}, {incidentRules, 1.25}} {
 		add(l.figure, l.of(&c.Release), l.of(&c.Summary), l.limit)
 	}
 	if v := c.Verdicts; v.Compared > 0 {
@@ -66,6 +69,13 @@ func (r *results) ratioRows() (rows [][]string) {
 			"First verdicts, by poll of the incident", formatByPoll(v.Release), formatByPoll(v.Current),
 			fmt.Sprintf("%d of %d later", v.Later, all), "0", outcome(v.Later == 0 && v.Compared == all),
 		})
+	}
+	for i := range r.Shapes {
+		measured := &r.Shapes[i]
+		for _, l := range []limited{{calmCPU, sameTime}, {incidentCPU, sameTime}, {calmPeak, sameMemory}, {incidentPeak, sameMemory}, {requests, 1}} {
+			l.name += ", " + shapes[i].name
+			add(l.figure, l.of(&measured.Release), l.of(&measured.Summary), l.limit)
+		}
 	}
 	idle, release, current := ", "+number(float64(r.Idle.Groups))+" idle groups", &r.Idle.Release, &r.Idle.Summary
 	add(figure{name: "Exporter peak memory" + idle, unit: "MB"}, release.PeakMB, current.PeakMB, sameMemory)

@@ -23,6 +23,9 @@ func (r *results) sections() (all []section) {
 	if text := r.keepUpText(); text != "" {
 		all = append(all, section{methodFile, "keep-up", text})
 	}
+	if text := r.shapesText(); text != "" {
+		all = append(all, section{methodFile, "shapes", text})
+	}
 	if r.Idle.Summary.Polls > 0 {
 		all = append(all, section{reportFile, "idle", r.Idle.text()})
 	}

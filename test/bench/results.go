@@ -20,6 +20,7 @@ const resultsFile = "test/bench/results.json"
 type results struct {
 	Cluster   comparison                          `json:",omitzero"`
 	KeepUp    [len(keepUpScenes)]keepUpComparison `json:",omitzero"`
+	Shapes    [len(shapes)]shapeComparison        `json:",omitzero"`
 	Idle      idleComparison                      `json:",omitzero"`
 	Protect   protectComparison                   `json:",omitzero"`
 	Predictor predictorCost                       `json:",omitzero"`
@@ -33,6 +34,11 @@ func (r *results) merge(newer results) {
 	for i := range newer.KeepUp {
 		if newer.KeepUp[i].Day != "" {
 			r.KeepUp[i] = newer.KeepUp[i]
+		}
+	}
+	for i := range newer.Shapes {
+		if newer.Shapes[i].Day != "" {
+			r.Shapes[i] = newer.Shapes[i]
 		}
 	}
 	if newer.Idle.Day != "" {

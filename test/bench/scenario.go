@@ -5,18 +5,16 @@ import (
 	"time"
 )
 
-const partitionsPerTopic = 10
-
 // size describes a cluster in which every group reads TopicsPerGroup adjacent topics.
-type size struct{ Topics, Groups, TopicsPerGroup int }
+type size struct{ Topics, PartitionsPerTopic, Groups, TopicsPerGroup int }
 
-func (s size) partitions() int  { return s.Topics * partitionsPerTopic }
+func (s size) partitions() int  { return s.Topics * s.PartitionsPerTopic }
 func (s size) groupTopics() int { return s.Groups * s.TopicsPerGroup }
-func (s size) pairs() int       { return s.groupTopics() * partitionsPerTopic }
+func (s size) pairs() int       { return s.groupTopics() * s.PartitionsPerTopic }
 
 // String returns partitions x groups x partitions per group.
 func (s size) String() string {
-	return fmt.Sprintf("%dx%dx%d", s.partitions(), s.Groups, s.TopicsPerGroup*partitionsPerTopic)
+	return fmt.Sprintf("%dx%dx%d", s.partitions(), s.Groups, s.TopicsPerGroup*s.PartitionsPerTopic)
 }
 
 // defaultInterval is the default of --poll.interval.
@@ -42,11 +40,11 @@ func (s scenario) slot() time.Duration { return s.interval / slotsPerInterval }
 
 // fullScenario has five calm minutes, which cover every periodic read but that of non-urgent sizes.
 func fullScenario() scenario {
-	return scenario{size: size{1000, 200, 5}, interval: defaultInterval, startupPolls: 10, calmPolls: 10, incidentPolls: 5, keepUpPolls: 40}
+	return scenario{size: shapes[0].size, interval: defaultInterval, startupPolls: 10, calmPolls: 10, incidentPolls: 5, keepUpPolls: 40}
 }
 
 // quickScenario ends its calm phase over two minutes after the first polls. For that long, the
 // rules keep an alert pending for the forecasts that those polls lack.
 func quickScenario() scenario {
-	return scenario{size: size{20, 10, 2}, interval: 9 * time.Second, startupPolls: 5, calmPolls: 13, incidentPolls: 2, keepUpPolls: 4}
+	return scenario{size: size{20, 10, 10, 2}, interval: 9 * time.Second, startupPolls: 5, calmPolls: 13, incidentPolls: 2, keepUpPolls: 4}
 }

@@ -18,6 +18,7 @@ type schedule struct {
 	load          *load
 	contenders    []*contender
 	slot          time.Duration
+	scrapes       bool // Each poll is followed by a scrape, for contenders without Prometheus.
 	start         time.Time
 	slots         int // started
 	incidentSlots int // those of them in the incident
@@ -107,6 +108,13 @@ func (s *schedule) poll(ctx context.Context, c *contender) (cost pollCost, err e
 	}
 	if cost.cpu, err = c.awaitPoll(ctx, s.broker.proxy); err != nil {
 		return cost, err
+	}
+	if s.scrapes {
+		cpu, err := c.scrapeAndWait(ctx, s.broker.proxy)
+		if err != nil {
+			return cost, err
+		}
+		cost.cpu += cpu
 	}
 	after, err := threadCPU(s.broker.PID(), servesRequests)
 	if err != nil {

@@ -46,7 +46,7 @@ func warmUp(ctx context.Context, l *load, timestamps []time.Time) error {
 }
 
 func listOffsets(topics []kadm.TopicDetail, timestamp int64) *kmsg.ListOffsetsRequest {
-	partitions := make([]kmsg.ListOffsetsRequestTopicPartition, partitionsPerTopic)
+	partitions := make([]kmsg.ListOffsetsRequestTopicPartition, len(topics[0].Partitions))
 	for i := range partitions {
 		partitions[i].Partition, partitions[i].Timestamp = int32(i), timestamp
 	}
