@@ -18,7 +18,7 @@ import (
 
 func TestATimeLeftThatIgnoresRetentionBytesSaysAtMost(t *testing.T) {
 	s := played(t, "topic orders retention.ms=1d retention.bytes=1GiB segment.ms=1h\ngroup billing orders\npoll 5m\nunreadable sizes\n1h stop billing\n15h end\n")
-	result := s.exporter.engine.Last()
+	result := s.Exporter.Engine.Last()
 	var check strings.Builder
 	if err := query.Check(result, s.Now, query.NoHorizon, query.Filter{}, true).Collect().Summary(&check, s.Now); err != nil {
 		t.Fatal(err)

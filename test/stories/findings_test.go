@@ -7,19 +7,20 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/test/stories/player"
 )
 
 // shortFindings plays a story, and returns the finding retention_short of each poll that has it, and whether the last one has.
 func shortFindings(t *testing.T, text string) (found []advice.Finding, isOpen bool) {
 	t.Helper()
-	s := newStory()
-	s.exporter.polled = append(s.exporter.polled, func(r *engine.Result) {
+	s := player.New()
+	s.Exporter.Polled = append(s.Exporter.Polled, func(r *engine.Result) {
 		i := slices.IndexFunc(r.Findings, func(f advice.Finding) bool { return f.Kind == advice.RetentionShort })
 		if isOpen = i >= 0; isOpen {
 			found = append(found, r.Findings[i])
 		}
 	})
-	if output, err := s.play(text); err != nil {
+	if output, err := s.Play(text); err != nil {
 		t.Fatalf("%v\n%s", err, output)
 	}
 	return found, isOpen

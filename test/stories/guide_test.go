@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/test/stories/player"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
@@ -25,17 +26,17 @@ func guideOnGroups(t *testing.T, heading string) string {
 }
 
 // lastVerdict plays a story, and returns its last verdict on a group.
-func lastVerdict(t *testing.T, s *story, text, group string) verdict.Verdict {
-	if _, err := s.play(text); err != nil {
+func lastVerdict(t *testing.T, s *player.Story, text, group string) verdict.Verdict {
+	if _, err := s.Play(text); err != nil {
 		t.Fatal(err)
 	}
-	return verdictOf(s.exporter.engine.Last(), group)
+	return player.VerdictOf(s.Exporter.Engine.Last(), group)
 }
 
 func TestTheReportFindsEachKindOfDeadGroup(t *testing.T) {
 	for _, kind := range []string{"", "kip848", "assign"} {
 		story := "topic orders\ngroup dead orders " + kind + "\n1h stop dead\n1d exporter start\n1d16m report\n1d16m end\n"
-		if text, err := newStory().play(story); err != nil || !strings.Contains(text, "has shown no member and no progress for 15m") {
+		if text, err := player.New().Play(story); err != nil || !strings.Contains(text, "has shown no member and no progress for 15m") {
 			t.Errorf("the kind %q: %v\n%s", kind, err, text)
 		}
 	}
@@ -52,8 +53,8 @@ func TestTheGuideLetsOnlyListedGroupsPage(t *testing.T) {
 		t.Fatal(err, warnings)
 	}
 	for group, want := range map[string]verdict.Severity{"billing": alertconfig.Critical, "reports": alertconfig.Warning} {
-		s := newStory()
-		s.exporter.settings = settings
+		s := player.New()
+		s.Exporter.Settings = settings
 		story := "topic orders retention.ms=6h segment.ms=10m\ngroup " + group + " orders\n10m stop " + group + "\n6h end\n"
 		if got := lastVerdict(t, s, story, group).Severity; got != want {
 			t.Errorf("%s is %q, want %q", group, got, want)
@@ -68,7 +69,7 @@ func TestTheGuidesTestGroupPagesOnlyIfRequired(t *testing.T) {
 	for overrides, want := range map[string]verdict.Severity{
 		"overrides []": alertconfig.Warning, "overrides [{group: my-test, required: true}]": alertconfig.Critical,
 	} {
-		if got := lastVerdict(t, newStory(), overrides+"\n"+story, "my-test"); got.Severity != want || !got.FreshLoss {
+		if got := lastVerdict(t, player.New(), overrides+"\n"+story, "my-test"); got.Severity != want || !got.FreshLoss {
 			t.Errorf("with %s, the test group is %q with the risk %q, want %q after its loss", overrides, got.Severity, got.Risk, want)
 		}
 	}

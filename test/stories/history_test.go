@@ -1,7 +1,6 @@
 package stories
 
 import (
-	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -14,30 +13,11 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/query/historytext"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/test/stories/judges"
+	"kafka-retention-exporter/test/stories/player"
 )
-
-func (s *story) historyOf(group string) historytext.Report {
-	return historytext.ReportOf(s.view(), group)
-}
-
-// storyTime returns an instant as the time since the story began.
-func (s *story) storyTime(t model.Instant) string { return clock(s.Elapsed() + t.Sub(s.Now)) }
-
-func (s *story) printHistory(args []string) error {
-	if s.exporter.engine == nil || s.exporter.engine.Last().Report == nil {
-		return errors.New("the exporter has not polled")
-	}
-	report := s.historyOf(args[0])
-	s.out.addf("history of %s:", args[0])
-	for i := range report.Entries {
-		s.out.lines = append(s.out.lines, fmt.Sprintf(">   %s %s", s.storyTime(report.Entries[i].At), report.Text(i)))
-	}
-	s.out.lines = append(s.out.lines, ">   "+strings.Join(report.Summary(), " "))
-	return nil
-}
 
 // wholeIncident returns the story of a group that stops, loses records topic by topic, is recovered and catches up. Its
 // retentions are then restored. The further commands are sorted in by their times, which are in minutes.
@@ -63,11 +43,11 @@ type incidentTruth struct {
 	deleted                                   model.Offset
 }
 
-func (truth *incidentTruth) watch(s *story) {
+func (truth *incidentTruth) watch(s *player.Story) {
 	s.Every(s.Tick, func() {
 		var deleted model.Offset
 		for _, c := range s.Consumers {
-			deleted += recordsGone(c)
+			deleted += judges.RecordsGone(c)
 		}
 		if deleted > truth.deleted {
 			if truth.deleted == 0 {
@@ -76,7 +56,7 @@ func (truth *incidentTruth) watch(s *story) {
 			truth.deleted, truth.lastLoss = deleted, s.Elapsed()
 		}
 	})
-	s.exporter.polled = append(s.exporter.polled, func(r *engine.Result) {
+	s.Exporter.Polled = append(s.Exporter.Polled, func(r *engine.Result) {
 		for _, v := range r.Verdicts {
 			if v.Severity == "critical" && truth.firstPage == 0 {
 				truth.firstPage = s.Elapsed()
@@ -90,12 +70,12 @@ func (truth *incidentTruth) watch(s *story) {
 
 func TestTheLogHasOneIncidentForAGroupOnManyTopics(t *testing.T) {
 	tier.Run(t)
-	s := newStory()
-	s.out.omitsMessages = true
+	s := player.New()
+	s.Out.OmitsMessages = true
 	var text strings.Builder
 	log := alertlog.New(slog.New(slog.NewTextHandler(&text, nil)), "")
-	s.exporter.polled = append(s.exporter.polled, func(r *engine.Result) { log.Update(r, shell.NoLogin) })
-	if _, err := s.play(wholeIncident(14)); err != nil {
+	s.Exporter.Polled = append(s.Exporter.Polled, func(r *engine.Result) { log.Update(r, shell.NoLogin) })
+	if _, err := s.Play(wholeIncident(14)); err != nil {
 		t.Fatal(err)
 	}
 	var events []string
@@ -139,14 +119,14 @@ func TestTheHistoryTellsAWholeIncidentOnManyTopics(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s, truth := newStory(), incidentTruth{}
-			s.out.omitsMessages = true
-			s.checkAlertLog()
+			s, truth := player.New(), incidentTruth{}
+			s.Out.OmitsMessages = true
+			s.CheckAlertLog()
 			truth.watch(s)
-			if text, err := s.play(wholeIncident(topics, c.commands...)); err != nil {
+			if text, err := s.Play(wholeIncident(topics, c.commands...)); err != nil {
 				t.Fatalf("%v\n%s", err, text)
 			}
-			report := s.historyOf("billing")
+			report := s.HistoryOf("billing")
 			t.Log(report.Markdown())
 
 			var missed model.Offset
@@ -195,7 +175,7 @@ func TestTheHistoryTellsAWholeIncidentOnManyTopics(t *testing.T) {
 				// A poll sees a commit within 40 s, and a config within a minute of the poll for which recover waits.
 				late := s.Elapsed() + e.At.Sub(s.Now) - w.at
 				if w.at != unchecked && (late < -s.Poll || late > 3*s.Poll+sim.Second) {
-					t.Errorf("%s is at %s, want %s", w.kind, s.storyTime(e.At), clock(w.at))
+					t.Errorf("%s is at %s, want %s", w.kind, s.StoryTime(e.At), judges.Clock(w.at))
 				}
 				if w.topics != unchecked && e.Topics.Count != w.topics {
 					t.Errorf("%s is on %d topics, want %d", w.kind, e.Topics.Count, w.topics)

@@ -1,6 +1,7 @@
 package stories
 
 import (
+	"errors"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -9,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kafka-retention-exporter/test/stories/player"
 )
 
 func TestTheStorySaysWhoIsNeeded(t *testing.T) {
@@ -35,12 +38,12 @@ func TestTheStorySaysWhoIsNeeded(t *testing.T) {
 		{"console-consumer-7", "1m read console-consumer-7 0", true},
 		{"test-group-1", "1m stop test-group-1", true},
 	} {
-		s := newStory()
+		s := player.New()
 		text := "topic orders\ntopic refunds\ngroup " + test.group + " orders\ngroup " + test.group + " refunds\n" + test.commands + "\n3m end\n"
-		if _, err := s.play(text); err != nil {
+		if _, err := s.Play(text); err != nil {
 			t.Fatalf("%v\n%s", err, text)
 		}
-		if got := s.isNeeded(s.Consumer(test.group, "orders")); got != test.want {
+		if got := s.IsNeeded(s.Consumer(test.group, "orders")); got != test.want {
 			t.Errorf("isNeeded on orders is %t, want %t:\n%s", got, test.want, text)
 		}
 	}
@@ -48,7 +51,7 @@ func TestTheStorySaysWhoIsNeeded(t *testing.T) {
 
 // Files that decide who is needed and what could be seen must not import these packages of the product.
 var (
-	independentFiles = []string{"needs_test.go", "sight_test.go", "exceptions_test.go", "exception_counts_test.go"}
+	independentFiles = []string{"judges/needs.go", "judges/sight.go", "judges/exceptions.go", "judges/exception_counts.go"}
 	guessingPackages = regexp.MustCompile(`^"kafka-retention-exporter/(predictor|verdict|advice|engine|query|model/threshold)[/"]`)
 )
 
@@ -59,15 +62,16 @@ var guesses = []string{
 }
 
 // testsOfGuesses has the files that may use such a name, because they test the guess itself.
-var testsOfGuesses = map[string]string{"calm_test.go": "Readers", "status_test.go": "StatusAbandoned"}
+var testsOfGuesses = map[string]string{"random/calm_test.go": "Readers", "status_test.go": "StatusAbandoned"}
 
 func TestTheJudgeSharesNoGuessWithTheProduct(t *testing.T) {
-	names, err := filepath.Glob("*_test.go")
-	if err != nil {
+	written, writtenErr := filepath.Glob("*.go")
+	others, err := filepath.Glob("*/*.go")
+	if err := errors.Join(writtenErr, err); err != nil {
 		t.Fatal(err)
 	}
 	positions := token.NewFileSet()
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(names, independentFiles)))) {
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(written, others, independentFiles)))) {
 		file, err := parser.ParseFile(positions, name, nil, parser.SkipObjectResolution)
 		if err != nil {
 			t.Fatal(err)
@@ -106,11 +110,11 @@ func TestTheJudgeWantsTheLossOfEachNeededGroup(t *testing.T) {
 		"left":      "group billing orders\ngroup billing refunds\n1m stop billing/orders\n",
 	} {
 		for retire, want := range map[string]int{"": 1, "2h retire billing\n": 0} {
-			s := newStory()
-			if _, err := s.play(cluster + commands + retire + "3h end\n"); err != nil {
+			s := player.New()
+			if _, err := s.Play(cluster + commands + retire + "3h end\n"); err != nil {
 				t.Fatalf("%s: %v", name, err)
 			}
-			if got := s.out.check.pairOf(s.Consumer("billing", "orders"), 0).missed(nil); len(got) != want {
+			if got := s.Out.Judge.PairOf(s.Consumer("billing", "orders"), 0).Missed(nil); len(got) != want {
 				t.Errorf("%s with %q: the judge wants %d ranges, not %d", name, retire, len(got), want)
 			}
 		}

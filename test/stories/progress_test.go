@@ -7,13 +7,14 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/test/stories/player"
 	"kafka-retention-exporter/verdict"
 )
 
 func TestOnlyAGroupThatWaitsHasALastProgress(t *testing.T) {
 	tier.Run(t)
-	s := newStory()
-	_, err := s.play(`topic orders partitions=2
+	s := player.New()
+	_, err := s.Play(`topic orders partitions=2
 topic idle
 group steady orders
 group slow orders
@@ -32,7 +33,7 @@ group done idle
 	if err != nil {
 		t.Fatal(err)
 	}
-	result, got := s.exporter.engine.Last(), map[string]model.Millis{}
+	result, got := s.Exporter.Engine.Last(), map[string]model.Millis{}
 	for i := range result.Verdicts {
 		if at, isKnown := verdict.LagOf(&result.Verdicts[i]).LastProgress().Get(); isKnown {
 			got[result.Verdicts[i].Group] = at.Sub(sim.Epoch) / sim.Minute

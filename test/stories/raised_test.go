@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/test/stories/player"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -20,7 +21,7 @@ func TestAGroupThatWasFoundStalledHasATimeLeftAfterARaise(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := played(t, foundStalled+rest)
-			v := verdictOf(s.exporter.engine.Last(), "billing")
+			v := player.VerdictOf(s.Exporter.Engine.Last(), "billing")
 			// The first unread record is from time 0, and retention.ms is now 6 days.
 			want := 6*sim.Day - s.Elapsed()
 			left := v.Deadline.Or(0).Sub(s.Now)
@@ -34,7 +35,7 @@ func TestAGroupThatWasFoundStalledHasATimeLeftAfterARaise(t *testing.T) {
 func TestThePlanSaysThatARaiseWasUndone(t *testing.T) {
 	s := played(t, "poll 5m\ntopic orders retention.ms=12h\ngroup billing orders\n1h stop billing\n"+
 		"10h topic orders retention.ms=2d\n11h topic orders retention.ms=12h\n12h end\n")
-	served, err := query.Recovery(s.exporter.engine.Last(), s.Now, "billing")
+	served, err := query.Recovery(s.Exporter.Engine.Last(), s.Now, "billing")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +43,7 @@ func TestThePlanSaysThatARaiseWasUndone(t *testing.T) {
 	if got := wording.PlanCautions(served.Plan()); !slices.Equal(got, want) {
 		t.Errorf("the cautions are %q", got)
 	}
-	if undone := s.exporter.engine.Last().Undone; len(undone) != 1 || undone[0].Topic != "orders" {
+	if undone := s.Exporter.Engine.Last().Undone; len(undone) != 1 || undone[0].Topic != "orders" {
 		t.Errorf("the result has %v", undone)
 	}
 }

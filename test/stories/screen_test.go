@@ -9,6 +9,8 @@ import (
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/stories/judges"
+	"kafka-retention-exporter/test/stories/player"
 )
 
 // A third of the topics have lost records, a third page, and a third warn.
@@ -20,8 +22,8 @@ func TestAGroupOnManyTopicsFitsOnAScreen(t *testing.T) {
 		fmt.Fprintf(&script, "topic t%03d rate=0.01 segment.ms=10m retention.ms=%dm\ngroup billing t%03[1]d\n", i, 40+40*(i/50)+i%5)
 	}
 	s := played(t, script.String()+"10m stop billing\n1h25m end\n")
-	result := s.exporter.engine.Last()
-	served, err := servedPlan(result, "billing")
+	result := s.Exporter.Engine.Last()
+	served, err := player.ServedPlan(result, "billing")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,7 +31,7 @@ func TestAGroupOnManyTopicsFitsOnAScreen(t *testing.T) {
 	var check, dryRun, outage strings.Builder
 	err = errors.Join(
 		query.Check(result, s.Now, query.NoHorizon, query.Filter{}, true).Collect().Summary(&check, s.Now),
-		report.Print(&dryRun, func() {}), s.planOutage(longWeekend).Summary(&outage, s.Now),
+		report.Print(&dryRun, func() {}), s.PlanOutage(judges.LongWeekend).Summary(&outage, s.Now),
 	)
 	if err != nil {
 		t.Fatal(err)

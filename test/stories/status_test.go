@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/test/stories/player"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -26,24 +27,24 @@ group billing orders
 
 const billingIsRequired = "overrides [{group: billing, required: true}]\n"
 
-func played(t *testing.T, text string) *story {
+func played(t *testing.T, text string) *player.Story {
 	t.Helper()
-	s := newStory()
-	if _, err := s.play(text); err != nil {
+	s := player.New()
+	if _, err := s.Play(text); err != nil {
 		t.Fatal(err)
 	}
 	return s
 }
 
 // scrape returns the metrics of the last poll, with a series for each partition.
-func (s *story) scrape(t *testing.T) string {
+func scrape(s *player.Story, t *testing.T) string {
 	t.Helper()
 	encoder, err := metrics.NewEncoder(metrics.Options{}, prometheus.NewHistogram(prometheus.HistogramOpts{Name: "poll_seconds", Help: "Time of a poll."}), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	const maxPairs = 100
-	state := view.NewState(maxPairs).With(s.exporter.engine.Last())
+	state := view.NewState(maxPairs).With(s.Exporter.Engine.Last())
 	current := new(view.Cache).At(state, view.Freshness{Now: s.Now, MaxAge: engine.MaxAge(s.Poll)})
 	var text strings.Builder
 	if err := encoder.Encode(&text, current, expfmt.NewFormat(expfmt.TypeTextPlain)); err != nil {
@@ -69,7 +70,7 @@ func TestARequiredGroupIsNotAbandonedInTheMetrics(t *testing.T) {
 		"1d4h5m " + billingIsRequired: false,
 		"1d4h1m " + billingIsRequired + "1d4h5m overrides []\n": true,
 	} {
-		scrape := played(t, foundLosing+overrides+"1d4h5m10s end\n").scrape(t)
+		scrape := scrape(played(t, foundLosing+overrides+"1d4h5m10s end\n"), t)
 		for _, metric := range []string{"group_status", "group_unconsumed_loss_timestamp_seconds"} {
 			if got := valueOf(scrape, metric, `status="abandoned"`) > 0; got != want {
 				t.Errorf("after %q, %s says abandoned: %t", overrides, metric, got)
@@ -84,23 +85,23 @@ func TestOverridesThatFollowThePollsSetTheStatus(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := s.exporter.engine.ResultUnder(settings)
-	if status, severity := r.Report.Pair(0).Status, verdictOf(r, "billing").Severity; status != forecast.StatusStopped || severity != alertconfig.Critical {
+	r := s.Exporter.Engine.ResultUnder(settings)
+	if status, severity := r.Report.Pair(0).Status, player.VerdictOf(r, "billing").Severity; status != forecast.StatusStopped || severity != alertconfig.Critical {
 		t.Errorf("the group is %s, with the severity %q", status, severity)
 	}
 }
 
 func TestADryRunProtectsANamedGroupThatSeemsAbandoned(t *testing.T) {
-	s := newStory()
+	s := player.New()
 	var err error
-	s.exporter.policy, err = policy.Decode([]byte("dry_run: true\nrules: [{topic: orders, group: billing, max_retention_ms: 3d, max_duration: 1d}]"))
+	s.Exporter.Policy, err = policy.Decode([]byte("dry_run: true\nrules: [{topic: orders, group: billing, max_retention_ms: 3d, max_duration: 1d}]"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.play(foundLosing + "1d4h5m end\n"); err != nil {
+	if _, err := s.Play(foundLosing + "1d4h5m end\n"); err != nil {
 		t.Fatal(err)
 	}
-	r := s.exporter.engine.Last()
+	r := s.Exporter.Engine.Last()
 	if topics := r.Protection.Topics; len(topics) != 1 || !strings.Contains(topics[0].Note, "billing") {
 		t.Errorf("the dry run shows %+v", topics)
 	}
@@ -111,7 +112,7 @@ func TestADryRunProtectsANamedGroupThatSeemsAbandoned(t *testing.T) {
 
 func TestABacklogWithoutACommitHasLossTimes(t *testing.T) {
 	s := played(t, "topic orders retention.ms=6h segment.ms=1h\ngroup billing orders\n1h topic orders partitions=2\n3h end\n")
-	scrape := s.scrape(t)
+	scrape := scrape(s, t)
 	timeOf := func(metric string) float64 { return valueOf(scrape, metric+"_timestamp_seconds", `partition="1"`) }
 	earliest, loss, latest := timeOf("group_loss_earliest"), timeOf("group_loss"), timeOf("group_loss_latest")
 	// The first segment is closed at 2h, and expires at 8h.
@@ -127,7 +128,7 @@ func TestABacklogWithoutACommitHasLossTimes(t *testing.T) {
 
 func TestRecordsBeforeThePositionKeepTheirOwnDeadline(t *testing.T) {
 	const text = "topic orders partitions=2 retention.ms=12h segment.ms=1h\ngroup billing orders lazy only=0\n" + billingIsRequired
-	scrape := played(t, text+"3h exporter start\n5h end\n").scrape(t)
+	scrape := scrape(played(t, text+"3h exporter start\n5h end\n"), t)
 	older := valueOf(scrape, "group_unconsumed_loss_timestamp_seconds", `status="never_committed"`)
 	if newer := valueOf(scrape, "group_loss_timestamp_seconds", `partition="1"`); older == 0 || older >= newer {
 		t.Errorf("the older records are deleted at %.0f, and the newer ones at %.0f", older, newer)

@@ -1,7 +1,6 @@
 package stories
 
 import (
-	"cmp"
 	"flag"
 	"os"
 	"path/filepath"
@@ -9,6 +8,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/test/stories/player"
 )
 
 var update = flag.Bool("update", false, "rewrite the expected lines of the stories")
@@ -26,10 +26,7 @@ func TestStories(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			s := newStory()
-			s.checkAlertLog()
-			got, err := s.play(string(text))
-			err = cmp.Or(err, s.checkAnswersAgree())
+			got, err := player.PlayFile(string(text))
 			switch {
 			case err != nil:
 				t.Errorf("%s: %v\n%s", file, err, got)
@@ -66,7 +63,7 @@ func TestMistakesInAStoryAreNamed(t *testing.T) {
 		cluster + "overrides [{severity: x}]\n": "line 3: ",
 		cluster + "1m check\n":                  "its last command is not end",
 	} {
-		if _, err := newStory().play(text); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := player.New().Play(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", text, err, want)
 		}
 	}

@@ -8,22 +8,24 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/test/stories/judges"
+	"kafka-retention-exporter/test/stories/player"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 )
 
 // followApp plays a story of the group app on the topic orders, and calls check at each poll from a time on.
-func followApp(t *testing.T, text string, from model.Millis, check func(*story, *engine.Result, *verdict.Verdict)) {
+func followApp(t *testing.T, text string, from model.Millis, check func(*player.Story, *engine.Result, *verdict.Verdict)) {
 	t.Parallel()
-	s, polls := newStory(), 0
-	s.exporter.figuresUnchecked = true // The time left of a group that keeps skipping is not the subject here.
-	s.exporter.polled = append(s.exporter.polled, func(r *engine.Result) {
+	s, polls := player.New(), 0
+	s.Exporter.FiguresUnchecked = true // The time left of a group that keeps skipping is not the subject here.
+	s.Exporter.Polled = append(s.Exporter.Polled, func(r *engine.Result) {
 		if s.Elapsed() >= from && !t.Failed() {
 			polls++
 			check(s, r, &r.Verdicts[0])
 		}
 	})
-	if _, err := s.play(strings.ReplaceAll(text, "; ", "\n")); err != nil || polls == 0 {
+	if _, err := s.Play(strings.ReplaceAll(text, "; ", "\n")); err != nil || polls == 0 {
 		t.Fatalf("%d polls: %v", polls, err)
 	}
 }
@@ -61,10 +63,10 @@ func TestTrend(t *testing.T) {
 		"a job is overdue":                 {app + "0s batch app 10m; 1h55m stop app; 3h end", 130 * sim.Minute, falling},
 	} {
 		t.Run(name, func(t *testing.T) {
-			followApp(t, c.story, c.from, func(s *story, _ *engine.Result, v *verdict.Verdict) {
+			followApp(t, c.story, c.from, func(s *player.Story, _ *engine.Result, v *verdict.Verdict) {
 				trend, why := verdict.LagOf(v).Trend, wording.Of(v.Decision).Why
 				if !slices.Contains(c.allowed, trend) || strings.Contains(why, "catching up") && trend != verdict.CatchingUp {
-					t.Errorf("at %s the trend is %q, want %q. %s", clock(s.Elapsed()), trend, c.allowed, why)
+					t.Errorf("at %s the trend is %q, want %q. %s", judges.Clock(s.Elapsed()), trend, c.allowed, why)
 				}
 			})
 		})
@@ -79,11 +81,11 @@ func TestLagInTime(t *testing.T) {
 		"an added partition":   "topic orders; group app orders; 1h topic orders partitions=2; 2h notice app; 3h end",
 	} {
 		t.Run(name, func(t *testing.T) {
-			followApp(t, text, sim.Minute, func(s *story, _ *engine.Result, v *verdict.Verdict) {
+			followApp(t, text, sim.Minute, func(s *player.Story, _ *engine.Result, v *verdict.Verdict) {
 				got, known := verdict.LagOf(v).BehindBy().Get()
-				want := longestWait(s.Cluster, s.Consumers[0])
+				want := judges.LongestWait(s.Cluster, s.Consumers[0])
 				if !known || max(got-want, want-got) > 2*s.Poll+want/20 {
-					t.Errorf("at %s the lag is %+v, want %s", clock(s.Elapsed()), verdict.LagOf(v), clock(want))
+					t.Errorf("at %s the lag is %+v, want %s", judges.Clock(s.Elapsed()), verdict.LagOf(v), judges.Clock(want))
 				}
 			})
 		})
@@ -92,10 +94,10 @@ func TestLagInTime(t *testing.T) {
 
 func TestLagIsPartialIfNoPollSawThePartitionAppear(t *testing.T) {
 	const text = "topic orders; group app orders; 0s topic orders partitions=2; 1h exporter start; 2h end"
-	followApp(t, text, 0, func(s *story, _ *engine.Result, v *verdict.Verdict) {
+	followApp(t, text, 0, func(s *player.Story, _ *engine.Result, v *verdict.Verdict) {
 		watchedFor := s.Elapsed() - sim.Hour // The records that have arrived since then give a lower bound.
 		if lag := verdict.LagOf(v); !lag.Partial || lag.BehindBy().Or(0) > watchedFor {
-			t.Errorf("at %s the lag is %+v", clock(s.Elapsed()), lag)
+			t.Errorf("at %s the lag is %+v", judges.Clock(s.Elapsed()), lag)
 		}
 	})
 }
@@ -103,20 +105,20 @@ func TestLagIsPartialIfNoPollSawThePartitionAppear(t *testing.T) {
 func TestResetOrAddedPartitionIsNoPeakInARate(t *testing.T) {
 	const text = "topic orders; group app orders; 0s read app 2; 1h replay app; 1h1m read app 2; 2h shift app 100000; 2h1m read app 2; " +
 		"3h topic orders partitions=2; 3h5m notice app; 4h end"
-	followApp(t, text, sim.Minute, func(s *story, r *engine.Result, _ *verdict.Verdict) {
+	followApp(t, text, sim.Minute, func(s *player.Story, r *engine.Result, _ *verdict.Verdict) {
 		for _, f := range r.Report.All() {
 			outlook, _ := r.Report.Outlook(f.Key.PartitionKey)
 			if read, written := verdict.ReadRate(r.Report, f).Or(0), outlook.WriteRate.Or(1); read < 0 || read > 2.2 || written < 0.9 || written > 1.1 {
-				t.Errorf("at %s, %v reads %v of %v records a second", clock(s.Elapsed()), f.Key, read, written)
+				t.Errorf("at %s, %v reads %v of %v records a second", judges.Clock(s.Elapsed()), f.Key, read, written)
 			}
 		}
 	})
 }
 
 func TestVisitorCannotPageFromTheStart(t *testing.T) {
-	followApp(t, "topic orders; 1h group app orders latest; 1h2m stop app; 2h end", 63*sim.Minute, func(s *story, _ *engine.Result, v *verdict.Verdict) {
+	followApp(t, "topic orders; 1h group app orders latest; 1h2m stop app; 2h end", 63*sim.Minute, func(s *player.Story, _ *engine.Result, v *verdict.Verdict) {
 		if len(v.Alerts) > 0 || verdict.MayPage(v) {
-			t.Errorf("at %s it has %d alerts, and may page: %t", clock(s.Elapsed()), len(v.Alerts), verdict.MayPage(v))
+			t.Errorf("at %s it has %d alerts, and may page: %t", judges.Clock(s.Elapsed()), len(v.Alerts), verdict.MayPage(v))
 		}
 	})
 }

@@ -15,7 +15,7 @@ type untrueFigure struct {
 	edit               mutant.Edit
 }
 
-var longerTimeLeft = mutant.Replace(verdictPackage+"/decide.go", "Deadline: deadline,",
+var longerTimeLeft = mutant.Replace("verdict/decide.go", "Deadline: deadline,",
 	`Deadline: func() model.Maybe[model.Instant] {
 		at, known := deadline.Get()
 		if known && at != model.Forever {
@@ -33,13 +33,13 @@ var untrueFigures = []untrueFigure{
 	{"a time left by retention.ms is 40 percent too long", "stopped", "but the loss came after", longerTimeLeft},
 	{"a time left by retention.bytes is 40 percent too long", "size-binds", "but the loss came after", longerTimeLeft},
 	{"a group that will lose records needs nothing", "needs-nothing", "says that it needs nothing",
-		mutant.Replace(verdictPackage+"/threat.go", "r.orNextLoss(c.deadline) == never()", "c.deadline == never()")},
+		mutant.Replace("verdict/threat.go", "r.orNextLoss(c.deadline) == never()", "c.deadline == never()")},
 	{"a required group may renew its offset", "required-outlived", "expire with only a warning",
-		mutant.Replace(verdictPackage+"/doubts.go", "{mayRenewOffset, expiry, false,", "{mayRenewOffset, expiry, true,")},
+		mutant.Replace("verdict/doubts.go", "{mayRenewOffset, expiry, false,", "{mayRenewOffset, expiry, true,")},
 	{"a group that never pages is promised a page", "only-listed-groups-page", "that a page will follow, but none came",
-		mutant.Replace(verdictPackage+"/paging_note.go", "return whyNever", "return cmp.Or(PageFollows, whyNever)")},
+		mutant.Replace("verdict/paging_note.go", "return whyNever", "return cmp.Or(PageFollows, whyNever)")},
 	{"a late job is on time", "weekly-job-runs-late", "expire with only a warning",
-		mutant.Replace(verdictPackage+"/expiry.go", "s.now > f.Pace.RunDueBy.Or(model.Forever)", "false")},
+		mutant.Replace("verdict/expiry.go", "s.now > f.Pace.RunDueBy.Or(model.Forever)", "false")},
 	{"the disk figure is tenfold", "stopped", "but the raise needs", withDiskFigure("10 * extraDisk")},
 	{"the disk figure leaves out a replica", "stopped", "but the raise needs", withDiskFigure("extraDisk / 2")},
 }

@@ -1,0 +1,60 @@
+package judges
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"kafka-retention-exporter/verdict"
+)
+
+// ServedAlert is an alert with the labels that it has in the metrics.
+type ServedAlert struct {
+	*verdict.Alert
+	Group, Topic, Owner string
+}
+
+// ServedAlerts returns the alerts that Prometheus gets. Without incidents, those are the alerts of the verdicts.
+func ServedAlerts(verdicts []verdict.Verdict, incidents verdict.Incidents) (served []ServedAlert) {
+	for i := range verdicts {
+		v := &verdicts[i]
+		for j := range v.Alerts {
+			if a := &v.Alerts[j]; !incidents.Replace(v, a) {
+				served = append(served, ServedAlert{a, v.Group, v.Topic, v.Owner})
+			}
+		}
+	}
+	for _, in := range incidents {
+		for j := range in.Alerts {
+			served = append(served, ServedAlert{&in.Alerts[j], in.Group, in.TopicLabel(in.Alerts[j].Name), in.Owner})
+		}
+	}
+	return served
+}
+
+var (
+	// headlineOfSeveral is what the rules of every release make a title of, and the count that later ones add.
+	headlineOfSeveral = regexp.MustCompile(`^It [^.]*this topic[^.]*\. (Do not start [^.]*\. )?This concerns [1-9][\d,]* topics?\. `)
+	commandOfTopic    = regexp.MustCompile(`--topic|--entity-name|--input-topic`)
+)
+
+// CheckGroupMessage checks the message of an alert about a whole group.
+func CheckGroupMessage(a *verdict.Alert, message string) error {
+	switch {
+	case !headlineOfSeveral.MatchString(message):
+		return fmt.Errorf("a message about a group lacks its headline or its count: %s", message)
+	case commandOfTopic.MatchString(message):
+		return fmt.Errorf("a message about a group has a command for one topic: %s", message)
+	case a.Decision.Plan.InGroup.Any() && !leadsWithRecover(message):
+		return fmt.Errorf("a message about a group does not lead with recover: %s", message)
+	}
+	if err := CheckReadsInOrder(message); err != nil {
+		return err
+	}
+	return CheckFitsWithLongNames(a)
+}
+
+func leadsWithRecover(message string) bool {
+	untilSecondStep, _, _ := strings.Cut(message, "\n2. ")
+	return strings.Contains(untilSecondStep, "kafka-retention-exporter recover ")
+}

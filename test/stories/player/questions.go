@@ -1,0 +1,149 @@
+package player
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/query"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/test/stories/judges"
+)
+
+// AcceptLossFlag is followed by the name of a group.
+const AcceptLossFlag = "--accept-loss="
+
+// cutAcceptLoss separates the groups of --accept-loss=GROUP from the other arguments of whatif or rollback.
+func cutAcceptLoss(args []string) (groups, others []string) {
+	for _, arg := range args {
+		if group, isAccepted := strings.CutPrefix(arg, AcceptLossFlag); isAccepted {
+			groups = append(groups, group)
+		} else {
+			others = append(others, arg)
+		}
+	}
+	return groups, others
+}
+
+// WhatIf does what whatif --from does. Each argument is a setting, or --accept-loss=GROUP.
+func (s *Story) WhatIf(topic string, args ...string) answers.WhatIf {
+	accepted, settings := cutAcceptLoss(args)
+	changes, err := query.ParseChanges(settings)
+	s.Out.Fail(err)
+	e := s.Exporter
+	batches := 0
+	lookup := func(ctx context.Context, now func() model.Instant, batch []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
+		if batches++; batches > 100_000 {
+			s.Out.Fail(errors.New("the lookups of whatif do not end"))
+			return nil, nil
+		}
+		return e.collector.LookUp(ctx, now, batch)
+	}
+	logs := &query.LogReader{Engine: func() *engine.Engine { return e.Engine }, Lookup: lookup, Timeout: time.Hour, SegmentsTimeout: time.Hour}
+	question := advice.Question{Topic: topic, Changes: changes, Factor: query.DefaultFactor, AcceptLoss: accepted}
+	outcome := query.WhatIf(context.Background(), e.Engine.Last(), s.Now, logs, question)
+	return answers.NewWhatIf([]advice.Outcome{outcome}, query.DefaultFactor)
+}
+
+// printWhatIf also requires that whatif accepts the smallest limits that it names.
+func (s *Story) printWhatIf(args []string) error {
+	answer := s.WhatIf(args[0], args[1:]...)
+	outcome := answer.Topics[0]
+	s.Out.Addf("whatif exits with %d", answer.Exit)
+	for _, loss := range outcome.Losing {
+		s.Out.Addf("whatif: %s loses by %s", loss.Group, loss.Cause)
+	}
+	for _, note := range append(outcome.Unsure, outcome.Notes...) {
+		s.Out.Addf("whatif: %s", note)
+	}
+	named := fmt.Sprintf("retention.ms=%d,retention.bytes=%d", outcome.Smallest.RetentionMs.Or(-1), outcome.Smallest.RetentionBytes.Or(-1))
+	if s.WhatIf(args[0], append([]string{named}, args[2:]...)...).Exit != answers.ExitSafe {
+		return fmt.Errorf("whatif names %s, and does not accept it", named)
+	}
+	return nil
+}
+
+// PlanOutage does what plan --outage does.
+func (s *Story) PlanOutage(outage model.Millis) answers.OutagePlan {
+	return query.PlanOutage(s.Exporter.Engine.Last(), s.Now, query.Filter{}, outage.Duration(), advice.PlanHorizon.Duration())
+}
+
+func (s *Story) printOutage(args []string) error {
+	outage, err := ParseDuration(args[0])
+	if err != nil {
+		return err
+	}
+	var text strings.Builder
+	plan := s.PlanOutage(outage)
+	err = plan.Summary(&text, s.Now)
+	s.Out.Addf("plan exits with %d", plan.Exit)
+	for _, line := range strings.FieldsFunc(text.String(), func(r rune) bool { return r == '\n' }) {
+		s.Out.Addf("%s", line)
+	}
+	return err
+}
+
+// CheckAnswersAgree compares what plan, whatif, the finding retention_short and the notice of a raise say about each topic.
+func (s *Story) CheckAnswersAgree() (err error) {
+	if s.Exporter.Engine == nil || s.Exporter.Engine.Last().Report == nil || s.Exporter.Gaps != (sim.Gaps{}) {
+		return nil
+	}
+	for _, fit := range s.PlanOutage(judges.LongWeekend).Topics {
+		if why := cmp.Or(s.contradictsPlan(fit), s.contradictsRollback(fit.Topic)); why != "" {
+			err = errors.Join(err, fmt.Errorf("at %s, plan calls %s %s, and %s", judges.Clock(s.Elapsed()), fit.Topic, fit.Fit, why))
+		}
+	}
+	return err
+}
+
+func (s *Story) contradictsPlan(fit answers.TopicFit) string {
+	suffices := func(fit answers.TopicFit) bool {
+		return fit.Fit == advice.Enough.String() || fit.Fit == advice.CanShorten.String()
+	}
+	for _, loss := range s.WhatIf(fit.Topic).Topics[0].Losing {
+		if suffices(fit) {
+			return fmt.Sprintf("whatif says that %s loses by %s under the present limits", loss.Group, loss.Cause)
+		}
+	}
+	if survives := fit.SurvivesMs.Or(-1); fit.Fit == advice.TooShort.String() && (survives < 0 || survives >= int64(judges.LongWeekend)) {
+		return "says that it survives the outage"
+	}
+	// The finding says that a lag takes over half of the retention, so an outage of the other half cannot be survived.
+	isShort := func(f advice.Finding) bool { return f.Topic == fit.Topic && f.Kind == advice.RetentionShort }
+	if slices.ContainsFunc(s.Exporter.Engine.Last().Findings, isShort) && fit.KeepsMs.Or(-1) > 0 {
+		for _, other := range s.PlanOutage(model.Millis(fit.KeepsMs.Or(0) * 6 / 10)).Topics {
+			if other.Topic == fit.Topic && suffices(other) {
+				return "a finding calls it short for a lag that plan does not count"
+			}
+		}
+	}
+	return ""
+}
+
+// contradictsRollback asks whatif about the limits from before a raise. Only a lag that was seen once may make them differ.
+func (s *Story) contradictsRollback(topic string) string {
+	for _, raise := range s.Exporter.Engine.Last().Raises {
+		if raise.Topic != topic || !raise.Safe {
+			continue
+		}
+		limits := regexp.MustCompile(`retention\.\w+=-?\d+`).FindAllString(raise.Command.String(), -1)
+		if len(limits) == 0 {
+			limits = []string{fmt.Sprint("retention.ms=", int64(judges.Defaults.Retention))}
+		}
+		outcome := s.WhatIf(topic, limits...).Topics[0]
+		isOtherDoubt := func(doubt string) bool { return !strings.Contains(doubt, "if that happens again") }
+		if len(outcome.Losing) > 0 || slices.ContainsFunc(outcome.Unsure, isOtherDoubt) {
+			return fmt.Sprintf("whatif refuses a rollback that is called safe: %+v %v", outcome.Losing, outcome.Unsure)
+		}
+	}
+	return ""
+}
