@@ -192,11 +192,17 @@ func (s *settings) openBackend(ctx context.Context, env login.Lookup, trials []c
 			return nil, nil, err
 		}
 	}
-	var topics []string
+	var scope command.Scope // plan needs the growth of every log on a volume.
 	for _, t := range trials {
-		topics = append(topics, t.Topic)
+		scope.Topics = append(scope.Topics, t.Topic)
 	}
-	cluster, err := s.look(ctx, config, command.Scope{Topics: topics, OnlyTopics: s.command == whatIfCommand})
+	switch s.command {
+	case whatIfCommand:
+		scope.Only.Topics = scope.Topics
+	case checkCommand:
+		scope.Only = only
+	}
+	cluster, err := s.look(ctx, config, scope)
 	if err != nil {
 		return nil, nil, err
 	}

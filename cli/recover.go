@@ -15,10 +15,12 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/internal/shell"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/admin"
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/query/selector"
 	"kafka-retention-exporter/verdict/plan"
 )
 
@@ -140,7 +142,7 @@ func (s *settings) openPlans(ctx context.Context, config exporter.Config, group 
 	if err != nil {
 		return nil, err
 	}
-	cluster, err := s.look(ctx, config, command.Scope{})
+	cluster, err := s.look(ctx, config, command.Scope{Only: selector.Selector{Groups: model.Select(group)}})
 	if err != nil {
 		return nil, err
 	}

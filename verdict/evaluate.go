@@ -47,6 +47,9 @@ type Input struct {
 	// [forecast.Report.AppendWorstPairs]. It must keep neither, and the verdict lacks its raise and its kinds of step.
 	// The function may be nil.
 	Judged func(*Verdict, []forecast.Pair)
+
+	// skipsUnknownPartitions saves a loop over all groups, for a report on one topic.
+	skipsUnknownPartitions bool
 }
 
 func (in *Input) snapshot() *model.Snapshot { return cmp.Or(in.Snapshot, &model.Snapshot{}) }
@@ -198,8 +201,11 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 }
 
 // EvaluateWithoutPlans is Evaluate for a caller that only asks which alerts there are. It takes half the time in an incident.
-// The verdicts lack their raises and their kinds of step. in must have a report.
-func (j *Judge) EvaluateWithoutPlans(in Input) []Verdict { return j.remember(j.judge(&in).verdicts) }
+// The verdicts lack their raises and their kinds of step, and there are none for partitions that do not exist. in must have a report.
+func (j *Judge) EvaluateWithoutPlans(in Input) []Verdict {
+	in.skipsUnknownPartitions = true
+	return j.remember(j.judge(&in).verdicts)
+}
 
 // judge decides the alerts of each group and topic.
 func (j *Judge) judge(in *Input) *evaluation {
@@ -311,9 +317,11 @@ func (e *evaluation) blankVerdicts(previous []Verdict) []Verdict {
 	for _, group := range e.report.UnreadableGroups() {
 		include(model.ReaderKey{Group: group})
 	}
-	for name, group := range e.snapshot.Groups {
-		for _, partition := range group.UnknownPartitions {
-			include(model.ReaderKey{Group: name, Topic: partition.Topic})
+	if !e.in.skipsUnknownPartitions {
+		for name, group := range e.snapshot.Groups {
+			for _, partition := range group.UnknownPartitions {
+				include(model.ReaderKey{Group: name, Topic: partition.Topic})
+			}
 		}
 	}
 	// A previous alert may have to stay although the report lacks its partitions. That applies only while the group

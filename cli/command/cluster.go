@@ -40,7 +40,8 @@ type Cluster struct {
 	filter query.Filter
 	// pollTimeout limits a poll with its lookups. It is the interval of an exporter that waits as long for a slow broker.
 	pollTimeout time.Duration
-	// onlyTopics is nil if all topics need forecasts.
+	only        selector.Selector
+	// onlyTopics are those on which that needs forecasts. It is nil if all do.
 	onlyTopics map[string]bool
 	// hasPlanned is set once Recovery has used the last poll.
 	hasPlanned bool
@@ -58,8 +59,8 @@ func Look(ctx context.Context, config collector.Config, tolerance time.Duration,
 type Scope struct {
 	// Topics have all their segments located, whatever their retention.
 	Topics []string
-	// OnlyTopics spares the brokers the lookups on other topics, whose groups then have no forecasts.
-	OnlyTopics bool
+	// Only spares the brokers the lookups on the topics that it cannot select, whose groups then have no forecasts.
+	Only selector.Selector
 }
 
 // Progress describes the latest poll of [LookWithProgress].
@@ -77,12 +78,7 @@ func LookWithProgress(ctx context.Context, config collector.Config, tolerance ti
 		return nil, err
 	}
 	c := &Cluster{core: core, alerts: &alertconfig.Settings{}, pollTimeout: max(minPollTimeout, config.SlowBrokerDeadline*3/2)}
-	if scope.OnlyTopics {
-		c.onlyTopics = map[string]bool{}
-		for _, topic := range scope.Topics {
-			c.onlyTopics[topic] = true
-		}
-	}
+	c.only = scope.Only
 	c.engine = engine.New(engine.Config{Predictor: core.Predictor, Lookup: core.Collector.RecordTimes, Now: now, Interval: model.MillisOf(pollInterval)})
 	if err := c.warmUp(ctx, scope.Topics, polled); err != nil {
 		core.Close()
@@ -122,23 +118,26 @@ func (c *Cluster) poll(ctx context.Context, topics []string) *engine.Result {
 		c.core.Predictor = c.core.NewPredictor()
 		c.engine = c.engine.Successor(c.core.Predictor)
 	}
-	searches := c.forecastSearches()
+	c.onlyTopics = c.only.MayNeedTopics(snapshot)
+	searches := []engine.Search{c.forecastSearch(), c.futureTimestampSearch()}
 	for _, topic := range topics {
 		searches = append(searches, c.engine.SegmentSearch(topic))
 	}
 	return c.engine.Step(ctx, engine.Input{Snapshot: snapshot, Searches: searches})
 }
 
-// forecastSearches returns the searches for the forecasts, and for records with future timestamps.
-func (c *Cluster) forecastSearches() []engine.Search {
-	forecasts, scan := c.engine.ForecastSearch(engine.Unlimited), engine.Search{Next: c.core.Predictor.Scan, MaxBatches: maxScans}
-	if c.onlyTopics == nil {
-		return []engine.Search{forecasts, scan}
+func (c *Cluster) forecastSearch() engine.Search {
+	search := c.engine.ForecastSearch(engine.Unlimited)
+	if c.onlyTopics != nil {
+		search.Next = func() []model.TimestampLookup { return c.core.Predictor.LookupsOn(c.onlyTopics, engine.BatchSize) }
 	}
-	isOnOtherTopic := func(l model.TimestampLookup) bool { return !c.onlyTopics[l.Key.Topic] }
-	forecasts.Next = func() []model.TimestampLookup { return c.core.Predictor.LookupsOn(c.onlyTopics, engine.BatchSize) }
-	scan.Next = func() []model.TimestampLookup { return slices.DeleteFunc(c.core.Predictor.Scan(), isOnOtherTopic) }
-	return []engine.Search{forecasts, scan}
+	return search
+}
+
+func (c *Cluster) futureTimestampSearch() engine.Search {
+	isOnOtherTopic := func(l model.TimestampLookup) bool { return c.onlyTopics != nil && !c.onlyTopics[l.Key.Topic] }
+	next := func() []model.TimestampLookup { return slices.DeleteFunc(c.core.Predictor.Scan(), isOnOtherTopic) }
+	return engine.Search{Next: next, MaxBatches: maxScans}
 }
 
 // awaitRemote waits up to pollTimeout for lookups on tiered topics. It runs between polls, so that
@@ -151,7 +150,7 @@ func (c *Cluster) awaitRemote(ctx context.Context, topics []string) {
 	}
 	search := c.engine.SegmentSearch(topics...)
 	if len(topics) == 0 {
-		search = c.engine.ForecastSearch(engine.Unlimited)
+		search = c.forecastSearch()
 	}
 	c.engine.RunSearch(ctx, c.core.Collector.AwaitRecordTimes, search)
 }

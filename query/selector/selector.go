@@ -46,6 +46,41 @@ func (s Selector) IsZero() bool {
 	return len(s.Owners)+len(s.Groups)+len(s.Topics)+len(s.Searches) == 0
 }
 
+// MayNeedTopics returns the topics of a poll that the groups and topics of s can select. It returns nil if s names neither.
+func (s Selector) MayNeedTopics(poll *model.Snapshot) map[string]bool {
+	if len(s.Groups)+len(s.Topics) == 0 {
+		return nil
+	}
+	topics := map[string]bool{}
+	add := func(topic string) { topics[topic] = s.Topics.Matches(topic) }
+	if len(s.Groups) == 0 {
+		for _, topic := range s.Topics {
+			add(topic)
+		}
+		return topics
+	}
+	for name, g := range poll.Groups {
+		if !s.namesGroup(name) {
+			continue
+		}
+		for topic := range g.Offsets.Topics {
+			add(topic)
+		}
+		for topic := range g.Assigned {
+			add(topic)
+		}
+		for topic := range g.Subscribed {
+			add(topic)
+		}
+		if g.Pattern != nil {
+			for topic := range poll.Topics {
+				add(topic)
+			}
+		}
+	}
+	return topics
+}
+
 // Choice is what a Selector selects in one result.
 type Choice struct {
 	Selector
@@ -100,8 +135,8 @@ func (c *Choice) MayHaveTopic(topic string) bool {
 	return c.HasTopic(topic) || !isWatched && c.Topics.Matches(topic)
 }
 
-func (c *Choice) namesGroup(group string) bool {
-	return c.Groups.Matches(group) || c.Groups.Matches(view.LabelValue(group))
+func (s Selector) namesGroup(group string) bool {
+	return s.Groups.Matches(group) || s.Groups.Matches(view.LabelValue(group))
 }
 
 // finds reports whether every word of some search occurs in the names, as they are displayed.

@@ -50,6 +50,9 @@ var routes = []string{
 	"/group?name=group-00000",
 	"/pair?group=group-00000&topic=topic-00000&partition=0",
 	"/topics",
+	"/report",
+	"/whatif?topic=topic-00000&retention.ms=1h",
+	"/api/v1/report",
 	"/api/v1/forecasts",
 	"/api/v1/forecasts?group=group-00000",
 	"/api/v1/losses",
@@ -69,8 +72,10 @@ var routes = []string{
 // queries are the commands that can ask the brokers or an exporter.
 var queries = []string{
 	"check",
+	"check --group=group-00000",
 	"whatif --topic=topic-00000 --set=retention.ms=1h",
 	"plan",
+	"plan --topic=topic-00000",
 	"plan --outage=3d",
 	"recover group-00000",
 }
@@ -263,23 +268,29 @@ func (p inProcess) RoundTrip(request *http.Request) (*http.Response, error) {
 	return w.Result(), nil
 }
 
-func TestWhatIfSearchesNoOtherTopic(t *testing.T) {
+func TestACommandAboutOneGroupOrTopicSearchesNoOtherTopic(t *testing.T) {
 	tier.Run(t)
-	c := cluster{layout: defaultConfigs, workload: incident, topics: 100, readers: 1}
+	c := cluster{layout: defaultConfigs, workload: incident, topics: 200, readers: 1}
 	var lookups atomic.Int64
 	broker := serveNow(t, 0, func(request kmsg.Request, _ int64) cluster {
 		lookups.Add(lookupsIn(request))
 		return c
 	})
-	var out strings.Builder
-	args := []string{"whatif", "--topic=topic-00000", "--set=retention.ms=1h", "--kafka.brokers=" + broker}
-	exit := cli.Run(t.Context(), args, noEnvironment, &out, &out)
-	if exit != answers.ExitRisk || !strings.Contains(out.String(), "1 group would lose records") {
-		t.Errorf("exit code %d:\n%s", exit, &out)
-	}
-	// Each partition needs one lookup for its oldest record. A search takes about 70.
-	if most := int64(3 * c.topics * partitionsPerTopic); lookups.Load() > most {
-		t.Errorf("%d lookups, want at most %d", lookups.Load(), most)
+	for line, want := range map[string]string{
+		"whatif --topic=topic-00000 --set=retention.ms=1h": "1 group would lose records",
+		"check --group=group-00000 --within=30d":           "Raise the retention to 21 days (about 1.1 GiB more disk)",
+		"recover group-00000":                              "The raises need about 5.6 GiB more disk",
+	} {
+		lookups.Store(0)
+		var out strings.Builder
+		cli.Run(t.Context(), append(strings.Fields(line), "--kafka.brokers="+broker), noEnvironment, &out, &out)
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("%s does not say %q:\n%s", line, want, &out)
+		}
+		// Each partition needs one lookup for its oldest record. A search takes about 70, and a group has five topics.
+		if most := int64(4 * c.topics * partitionsPerTopic); lookups.Load() > most {
+			t.Errorf("%s makes %d lookups, want at most %d", line, lookups.Load(), most)
+		}
 	}
 }
 
