@@ -39,7 +39,7 @@ func filesDisagree(t *topic, w clusterView) (Finding, bool) {
 			Kind:        FilesDisagree,
 			Evidence:    fmt.Sprintf("partition %d: the files of broker %d have %s, but the broker reports %s", p.Key.Partition, p.Leader, human.Bytes(model.Bytes(d.Files)), human.Bytes(model.Bytes(d.Told))),
 			Consequence: "The files are ignored. Forecasts for this partition use only the Kafka API.",
-			Cure:        []topicconfig.Command{topicconfig.Flag("--log.dirs", fmt.Sprintf("exporter flag: list all the log.dirs of broker %d", p.Leader))},
+			Cure:        Fixes(topicconfig.Flag("--log.dirs", fmt.Sprintf("exporter flag: list all the log.dirs of broker %d", p.Leader))),
 		}
 		if d.Of == model.DifferingStart {
 			f.Evidence = fmt.Sprintf("partition %d: the files of broker %d begin at offset %d, but the broker reports %d", p.Key.Partition, p.Leader, d.Files, d.Told)

@@ -61,12 +61,27 @@ type Finding struct {
 	Kind        Kind
 	Evidence    string // what was observed, with numbers
 	Consequence string
-	// Cure has alternative fixes. The Shell of a fix for which there is no command is a shell comment.
-	Cure []topicconfig.Command
+	Cure        Cure
+}
+
+// Cure writes the alternative fixes of a finding. Every poll has a finding for most topics, and only a query needs their text.
+type Cure func() []topicconfig.Command
+
+// Fixes returns the cure with these commands.
+func Fixes(commands ...topicconfig.Command) Cure {
+	return func() []topicconfig.Command { return commands }
+}
+
+// Commands returns the fixes. The Shell of one for which there is no command is a shell comment.
+func (c Cure) Commands() []topicconfig.Command {
+	if c == nil {
+		return nil
+	}
+	return c()
 }
 
 // curedBy returns f with alternative fixes.
 func (f Finding) curedBy(commands ...topicconfig.Command) Finding {
-	f.Cure = commands
+	f.Cure = Fixes(commands...)
 	return f
 }

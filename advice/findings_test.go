@@ -91,7 +91,7 @@ func TestFindings(t *testing.T) {
 					continue
 				}
 				found = true
-				if f.Topic != "t" || f.Evidence == "" || f.Consequence == "" || len(f.Cure) == 0 || !strings.Contains(f.Cure[0].ShellLine(shell.NoLogin), c.cure) {
+				if f.Topic != "t" || f.Evidence == "" || f.Consequence == "" || len(f.Cure.Commands()) == 0 || !strings.Contains(f.Cure.Commands()[0].ShellLine(shell.NoLogin), c.cure) {
 					t.Errorf("%+v, want a cure with %s", f, c.cure)
 				}
 			}

@@ -83,7 +83,7 @@ func TestPinningADefaultDoesNotUndoARaise(t *testing.T) {
 				if f.Kind == advice.ReplicaAhead && c.want == day {
 					continue // It has no command, because all replicas apply a day already.
 				}
-				if got := model.Millis(configValue(t, f.Cure[0].ShellLine(shell.NoLogin), "retention.ms")); got != c.want {
+				if got := model.Millis(configValue(t, f.Cure.Commands()[0].ShellLine(shell.NoLogin), "retention.ms")); got != c.want {
 					t.Errorf("%v suggests retention.ms=%d, want %d", f.Kind, got, c.want)
 				}
 			}
@@ -98,7 +98,7 @@ func TestATemporaryLimitIsUndoneTheWayItWasSet(t *testing.T) {
 		c.part.Oldest = model.ReadAt(model.OffsetAndTimestamp{Offset: 100, Found: true}, noon)
 		findings := c.findings()
 		if !slices.ContainsFunc(findings, func(f advice.Finding) bool {
-			return f.Kind == advice.OldTimestamps && strings.HasSuffix(f.Cure[1].ShellLine(shell.NoLogin), want)
+			return f.Kind == advice.OldTimestamps && strings.HasSuffix(f.Cure.Commands()[1].ShellLine(shell.NoLogin), want)
 		}) {
 			t.Errorf("%+v, want %s", findings, want)
 		}

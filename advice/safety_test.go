@@ -32,7 +32,7 @@ func firstFix(t *testing.T, findings []advice.Finding, kind advice.Kind) string 
 	t.Helper()
 	for _, f := range findings {
 		if f.Kind == kind {
-			return f.Cure[0].ShellLine(shell.NoLogin)
+			return f.Cure.Commands()[0].ShellLine(shell.NoLogin)
 		}
 	}
 	t.Fatalf("no %v in %+v", kind, findings)

@@ -112,11 +112,11 @@ func notApplied(t *topic, _ clusterView) (Finding, bool) {
 		Kind:        NotApplied,
 		Evidence:    fmt.Sprintf("retention is set on the topic, but %v, %v", a, b),
 		Consequence: "The lagging broker applies the old config, even after it becomes leader.",
-		Cure: []topicconfig.Command{{
+		Cure: Fixes(topicconfig.Command{
 			Shell: shell.Address(fmt.Sprintf("kafka-configs.sh --bootstrap-server HOST_OF_BROKER_%d", behind)).
 				Add(" --describe --all --entity-type topics --entity-name " + human.ShellWord(t.name)),
 			Comment: "if the old value persists, restart that broker: it is not following the controller",
-		}},
+		}),
 	}, true
 }
 
@@ -133,7 +133,7 @@ func deletionOverdue(t *topic) (Finding, bool) {
 			Kind:        NotApplied,
 			Evidence:    fmt.Sprintf("partition %d: the segment at offset %d should have been deleted by %v, but still exists", p.Key.Partition, start, since),
 			Consequence: fmt.Sprintf("Broker %d has stopped deleting from this partition. The disk fills up, and all overdue segments are deleted at once when it resumes.", p.Leader),
-			Cure:        []topicconfig.Command{topicconfig.Remark(fmt.Sprintf("check the log of broker %d for retention or log cleaner errors, then restart it", p.Leader))},
+			Cure:        Fixes(topicconfig.Remark(fmt.Sprintf("check the log of broker %d for retention or log cleaner errors, then restart it", p.Leader))),
 		}, true
 	}
 	return Finding{}, false
@@ -173,7 +173,7 @@ func (t *topic) alignRetentionCommand(w clusterView) topicconfig.Command {
 	if configs := t.replicaConfigs(); !slices.ContainsFunc(configs, differs) || slices.ContainsFunc(configs, isSetOnTopic) {
 		return topicconfig.Remark("retention.ms needs no change: keep this leader until the groups have read those offsets, or until it has deleted them too")
 	}
-	return t.setLimits(limits, topicconfig.RetentionMs).Commented("gives all replicas the same retention; the gap closes as the leader's segments expire")
+	return setLimits(t.name, t.Topic, limits, topicconfig.RetentionMs).Commented("gives all replicas the same retention; the gap closes as the leader's segments expire")
 }
 
 // uncovered finds a topic on which no watched group has a committed offset, assignment or
@@ -186,10 +186,10 @@ func uncovered(t *topic, w clusterView) (Finding, bool) {
 		Kind:        Uncovered,
 		Evidence:    fmt.Sprintf("none of %d watched groups has a committed offset on it", len(w.Groups)),
 		Consequence: "Consumers that do not commit offsets, or have not started yet, get no warning before records are deleted.",
-		Cure: []topicconfig.Command{
-			{Shell: shell.Tool("kafka-consumer-groups.sh").Add(" --group GROUP --topic " + human.ShellWord(t.name) + " --reset-offsets --to-earliest --dry-run")},
+		Cure: Fixes(
+			topicconfig.Command{Shell: shell.Tool("kafka-consumer-groups.sh").Add(" --group GROUP --topic " + human.ShellWord(t.name) + " --reset-offsets --to-earliest --dry-run")},
 			topicconfig.Flag("--topic.exclude="+human.ShellQuote("^"+regexp.QuoteMeta(t.name)+"$"), "exporter flag, if the topic is not meant to be consumed"),
-		},
+		),
 	}, true
 }
 
@@ -246,7 +246,7 @@ func brokerUnverified(t *topic, w clusterView) (Finding, bool) {
 			Kind:        BrokerUnverified,
 			Evidence:    fmt.Sprintf("partition %d: broker %d is not Apache Kafka (%s)", p.Key.Partition, p.Leader, evidence),
 			Consequence: "The broker may not follow Apache Kafka's retention rules, so forecasts are nominal, and no time is known to be safe.",
-			Cure:        []topicconfig.Command{topicconfig.Flag("--assume.apache-retention", "exporter flag, if you know that the rules are the same")},
+			Cure:        Fixes(topicconfig.Flag("--assume.apache-retention", "exporter flag, if you know that the rules are the same")),
 		}, true
 	}
 	return Finding{}, false

@@ -38,17 +38,22 @@ func (t *topic) suggestedLimits(w clusterView) (l topicconfig.Limits, ok bool) {
 	return l, ok
 }
 
-// setLimits returns the command that sets some of the topic's limits.
-func (t *topic) setLimits(l topicconfig.Limits, keys ...topicconfig.Key) topicconfig.Command {
+// setLimits returns the command that sets some of a topic's limits.
+func setLimits(name string, t model.Topic, l topicconfig.Limits, keys ...topicconfig.Key) topicconfig.Command {
 	entries := make([]topicconfig.Entry, len(keys))
 	for i, key := range keys {
 		entries[i] = key.Entry(l.Get(key))
 	}
-	return topicconfig.SetLimits(t.name, t.Topic, entries...)
+	return topicconfig.SetLimits(name, t, entries...)
 }
 
 // setSuggested returns the command that sets some of the topic's limits to the suggested values.
 func (t *topic) setSuggested(w clusterView, keys ...topicconfig.Key) topicconfig.Command {
+	return t.cureBySuggested(w, keys...)()[0]
+}
+
+// cureBySuggested returns the cure that has only the command of setSuggested. It stays valid after the review.
+func (t *topic) cureBySuggested(w clusterView, keys ...topicconfig.Key) Cure {
 	limits, _ := t.suggestedLimits(w)
 	var raised topicconfig.Limits
 	for _, key := range keys {
@@ -64,5 +69,8 @@ func (t *topic) setSuggested(w clusterView, keys ...topicconfig.Key) topicconfig
 	if changesLimits := present.After(raised) != present; changesLimits {
 		extra = disks.Budget{}.Topic(w.Snapshot, w.report, t.name, present).StatedExtra(raised)
 	}
-	return t.setLimits(limits, keys...).Commented("keeps " + raised.Words(extra))
+	name, topic := t.name, t.Topic
+	return func() []topicconfig.Command {
+		return []topicconfig.Command{setLimits(name, topic, limits, keys...).Commented("keeps " + raised.Words(extra))}
+	}
 }

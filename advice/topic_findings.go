@@ -122,7 +122,8 @@ func brokerDefault(t *topic, w clusterView) (Finding, bool) {
 		Kind:        BrokerDefault,
 		Evidence:    fmt.Sprintf("retention.ms is not set on the topic; its leader applies %d", s.RetentionMs),
 		Consequence: "A change of the brokers' default, or a new leader with a different default, changes how long records are kept.",
-	}.curedBy(t.setSuggested(w, topicconfig.RetentionMs)), true
+		Cure:        t.cureBySuggested(w, topicconfig.RetentionMs),
+	}, true
 }
 
 // retentionShort finds a limit below twice the lag of a reader.
@@ -247,7 +248,7 @@ func activeExceedsCap(t *topic, w clusterView) (Finding, bool) {
 		switch segment := max(limit/4, minSegmentSize); {
 		case limit < minSegmentSize: // no segment size is small enough
 			limits, _ := t.suggestedLimits(w)
-			cure = t.setLimits(limits.Longest(topicconfig.Limits{Size: 2 * grows}), topicconfig.RetentionBytes)
+			cure = setLimits(t.name, t.Topic, limits.Longest(topicconfig.Limits{Size: 2 * grows}), topicconfig.RetentionBytes)
 		case p.settings.SegmentBytes <= segment:
 			cure = topicconfig.Remark("segment.bytes is small enough already: the active segment rolls with the next record")
 		default:

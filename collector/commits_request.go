@@ -4,6 +4,7 @@ import (
 	"context"
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -116,6 +117,8 @@ func (f partitionFilter) requestCommitsBatched(ctx context.Context, b *brokerCli
 	return eachGroup(len(response.Groups), at, func(i int, to *groupCommits) {
 		g := &response.Groups[i]
 		to.name, to.code = g.Group, g.ErrorCode
+		// The commits are sorted later, which is quick if their topics are in order.
+		slices.SortFunc(g.Topics, func(a, b kmsg.OffsetFetchResponseGroupTopic) int { return strings.Compare(a.Topic, b.Topic) })
 		for _, t := range g.Topics {
 			for _, c := range t.Partitions {
 				to.commits = append(to.commits, commitOf(t.Topic, c.Partition, c.ErrorCode, c.Offset, c.LeaderEpoch))

@@ -67,7 +67,10 @@ type PartitionKey struct {
 
 // Compare orders by topic, then partition.
 func (k PartitionKey) Compare(other PartitionKey) int {
-	return cmp.Or(strings.Compare(k.Topic, other.Topic), cmp.Compare(k.Partition, other.Partition))
+	if k.Topic == other.Topic {
+		return cmp.Compare(k.Partition, other.Partition)
+	}
+	return strings.Compare(k.Topic, other.Topic)
 }
 
 // Name returns Kafka's name for the partition, such as "orders-0".

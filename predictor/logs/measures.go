@@ -29,7 +29,9 @@ func (v *View) From(offset model.Offset) (t Tail) {
 }
 
 // Measure is From without what needs a prediction, which Estimate adds. from must not be below the log start offset.
-func (v *View) Measure(from model.Offset) (t Tail) {
+func (v *View) Measure(from model.Offset) Tail { return *v.lastMeasure.get(from, v.measure) }
+
+func (v *View) measure(from model.Offset) (t Tail) {
 	log, d := v.Log, &t.Deletion
 	_, startAt := v.State.StartUnchanged()
 	endAt, _ := log.EndRead().At()

@@ -23,6 +23,22 @@ type View struct {
 	failoverStart model.Maybe[model.Offset]
 	// minTolerance is an uncertainty in a record's timestamp that is always small enough to accept.
 	minTolerance model.Millis
+	// These cache the last results of Measure and Estimate. One forecast may ask twice, and groups often have the same offset.
+	lastMeasure  cached[Tail]
+	lastEstimate cached[estimate]
+}
+
+// cached is the result of a function for one offset.
+type cached[T any] struct {
+	offset model.Maybe[model.Offset]
+	result T
+}
+
+func (c *cached[T]) get(offset model.Offset, compute func(model.Offset) T) *T {
+	if c.offset != model.Known(offset) {
+		c.offset, c.result = model.Known(offset), compute(offset)
+	}
+	return &c.result
 }
 
 // Limits are a retention.ms and a retention.bytes, where -1 means no limit.
@@ -72,35 +88,46 @@ const (
 
 // Estimate sets At, Floor and Rule of the deletion of an offset that is not below the log start. It returns when the offset's
 // segment becomes deletable. An offset that is yet to be written lacks no history, even if its deletion stays unknown.
-func (v *View) Estimate(offset model.Offset, d *Deletion) (due deadline.Deadline, _ Lack) {
+func (v *View) Estimate(offset model.Offset, d *Deletion) (deadline.Deadline, Lack) {
+	e := v.lastEstimate.get(offset, v.estimate)
+	d.At, d.Floor, d.Rule = e.at, e.floor, e.rule
+	return e.due, e.lack
+}
+
+// estimate has the results of Estimate.
+type estimate struct {
+	at, floor model.Maybe[model.Instant]
+	rule      model.Maybe[Rule]
+	due       deadline.Deadline
+	lack      Lack
+}
+
+func (v *View) estimate(offset model.Offset) estimate {
 	switch {
 	case !v.Log.HasSettings():
-		return due, LacksConfig
+		return estimate{lack: LacksConfig}
 	// With TimeOnly, retention.ms is applied alone, so the forecast can do without the log's size.
 	case v.State.LacksSize() && !v.Facts.Basis.Has(TimeOnly):
-		return due, LacksSize
+		return estimate{lack: LacksSize}
 	case !retention.Deletes(v.Log.Settings()):
-		d.At, d.Floor = model.Known(model.Forever), model.Known(model.Forever)
-		return due, LacksNothing
+		return estimate{at: model.Known(model.Forever), floor: model.Known(model.Forever)}
 	}
 	due, known := v.Estimator.Schedule().CommittedDeadline(offset)
 	deletion := v.Estimator.Schedule().CheckAfter(due.At)
-	d.Floor = v.Estimator.Floor(offset)
-	d.At = model.MaybeOf(deletion, known)
-	d.Rule = model.MaybeOf(Rule(due.Rule), known && due.Rule != 0)
-	if offset >= v.Log.End() {
-		return due, LacksNothing
-	}
-	if known {
-		d.At = model.Known(max(deletion, d.Floor.Or(deletion)))
-		return due, LacksNothing
-	}
+	e := estimate{due: due, at: model.MaybeOf(deletion, known), floor: v.Estimator.Floor(offset)}
+	e.rule = model.MaybeOf(Rule(due.Rule), known && due.Rule != 0)
 	hasNoTimestamps := v.State.Arrivals() != nil
 	polledTwice := v.Log.HighWatermarks().Span() > 0
-	if hasNoTimestamps && polledTwice && retention.Timed(v.Log.Settings()) {
-		return due, LacksTimestamps
+	switch {
+	case offset >= v.Log.End():
+	case known:
+		e.at = model.Known(max(deletion, e.floor.Or(deletion)))
+	case hasNoTimestamps && polledTwice && retention.Timed(v.Log.Settings()):
+		e.lack = LacksTimestamps
+	default:
+		e.lack = LacksHistory
 	}
-	return due, LacksHistory
+	return e
 }
 
 // NotBefore returns t, or a known bound if that is later. An unknown t stays unknown.

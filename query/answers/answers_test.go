@@ -104,7 +104,7 @@ func outcome() advice.Outcome {
 // --from depends on the round trip.
 func TestJSONRoundTrip(t *testing.T) {
 	report := reporttest.Draft{At: noon, Pairs: []forecast.Pair{pairForecast("late", model.Known(noon.Add(1000))), pairForecast("lost", model.Known(noon.Add(-1000)))}}.Pack()
-	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.FutureTimestamp, Evidence: "e", Consequence: "c", Cure: []topicconfig.Command{{Shell: shell.Text("x")}}}}, 60_000)
+	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.FutureTimestamp, Evidence: "e", Consequence: "c", Cure: advice.Fixes(topicconfig.Command{Shell: shell.Text("x")})}}, 60_000)
 	check.Risks[0].Floor = answers.When{Maybe: model.Known(model.Forever)}
 	roundTrip(t, check)
 	roundTrip(t, answers.NewWhatIf([]advice.Outcome{outcome()}, 2))
@@ -135,7 +135,7 @@ func TestTables(t *testing.T) {
 			Key: model.PairKey{Group: "new", PartitionKey: key}, Quality: forecast.Quality{Reason: model.Known(forecast.NoCommit)},
 		},
 	}}.Pack()
-	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.Uncovered, Evidence: "seen", Consequence: "so", Cure: []topicconfig.Command{{Shell: shell.Text("first")}, {Shell: shell.Text("second")}}}}, 60_000)
+	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.Uncovered, Evidence: "seen", Consequence: "so", Cure: advice.Fixes(topicconfig.Command{Shell: shell.Text("first")}, topicconfig.Command{Shell: shell.Text("second")})}}, 60_000)
 	for name, c := range map[string]struct {
 		table func(*strings.Builder) error
 		want  []string

@@ -37,15 +37,16 @@ func Findings(findings []advice.Finding, login shell.Login) []Finding {
 	out := []Finding{}
 	for _, f := range findings {
 		one := Finding{Topic: f.Topic, Finding: f.Kind.String(), Evidence: f.Evidence, Consequence: f.Consequence}
-		for i, fix := range f.Cure {
+		fixes := f.Cure.Commands()
+		for i, fix := range fixes {
 			one.Cure = append(one.Cure, fix.Shell.For(login))
 			if fix.Comment != "" {
 				one.Effect = f.Consequence
 				one.Consequence += fmt.Sprintf(" Note on fix %d: %s.", i+1, fix.Comment)
 			}
 		}
-		one.Strimzi = listIfAny(f.Cure, func(fix topicconfig.Command) string { return fix.Strimzi })
-		one.Notes = listIfAny(f.Cure, func(fix topicconfig.Command) string { return fix.Comment })
+		one.Strimzi = listIfAny(fixes, func(fix topicconfig.Command) string { return fix.Strimzi })
+		one.Notes = listIfAny(fixes, func(fix topicconfig.Command) string { return fix.Comment })
 		out = append(out, one)
 	}
 	return out

@@ -61,7 +61,7 @@ func (s scene) findingList(wanted func(topic string) bool, showHarmless bool, to
 		var shown []findingText
 		for _, f := range found[:min(len(found), shownFindings)] {
 			id := topicID(kind.String(), f.Topic).String()
-			shown = append(shown, findingText{f, s.changeOf(id, f.Topic, f.Cure...)})
+			shown = append(shown, findingText{f, s.changeOf(id, f.Topic, f.Cure.Commands()...)})
 		}
 		var inJSON filter
 		if len(topics) <= namesInLink {

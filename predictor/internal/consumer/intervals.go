@@ -22,8 +22,32 @@ func (v *intervals) add(interval model.Millis) *intervals {
 	}
 	v.ring[v.n%maxIntervals] = int32(min(interval, math.MaxInt32))
 	v.n++
-	v.median = v.quantile(0.5)
+	v.updateMedian()
 	return v
+}
+
+// updateMedian needs no sort, because one new interval moves the median at most to the next lower or higher value.
+func (v *intervals) updateMedian() {
+	stored, median := v.ring[:min(v.n, maxIntervals)], int32(v.median)
+	below, notAbove := 0, 0
+	lower, higher := int32(math.MinInt32), int32(math.MaxInt32)
+	for _, interval := range stored {
+		if interval < median {
+			below++
+			lower = max(lower, interval)
+		}
+		if interval <= median {
+			notAbove++
+		} else {
+			higher = min(higher, interval)
+		}
+	}
+	switch rank := (len(stored) + 1) / 2; {
+	case rank <= below:
+		v.median = model.Millis(lower)
+	case rank > notAbove:
+		v.median = model.Millis(higher)
+	}
 }
 
 // count returns how many intervals were ever added, including the overwritten ones.

@@ -31,6 +31,7 @@ type Planner struct {
 	notFoundAt  model.Instant  // This is the last poll in which ListOffsets found no record at or after a timestamp.
 	tiered      *tiered        // This is nil unless the topic is tiered.
 	catchUpLeft int32          // This many more lookups make up for the deferred ones; 0 if none are outstanding.
+	groups      uint8          // This counts the calls of AddCommitted, up to manyGroups.
 	byPolls     bool           // Polls date the newest records; see DateByPolls.
 	// newestIsCurrent is set if the newest record that a lookup has found arrived with the current time. Only recent polls can show that.
 	newestIsCurrent bool
@@ -68,12 +69,17 @@ func CoarseTolerance(set *model.Settings) model.Millis {
 // ClearTargets forgets the offsets whose timestamps were to be found in the previous poll: the committed offsets and
 // the ends of their segments.
 func (p *Planner) ClearTargets() {
-	p.committed, p.segmentEnds = p.committed[:0], p.segmentEnds[:0]
+	p.committed, p.segmentEnds, p.groups = p.committed[:0], p.segmentEnds[:0], 0
 	p.byPolls = false
 }
 
 // AddCommitted adds a group's committed offset to the offsets whose timestamps the planner must find.
-func (p *Planner) AddCommitted(o model.Offset) { p.committed = append(p.committed, o) }
+func (p *Planner) AddCommitted(o model.Offset) {
+	p.groups = min(p.groups+1, manyGroups)
+	if repeatsLast := len(p.committed) > 0 && p.committed[len(p.committed)-1] == o; !repeatsLast {
+		p.committed = append(p.committed, o)
+	}
+}
 
 // AddSegmentEnds adds to the offsets whose timestamps must be found: for each committed offset, the last offset that is
 // certainly in the same segment. A segment is kept until its newest record expires, so that timestamp shows how long
@@ -200,7 +206,7 @@ func (p *Planner) Learn(l *history.Log, est *segments.Estimator, a model.LookupR
 
 // hasManyGroups reports whether so many groups read the partition that they compete for its timestamp lookups, and for
 // the limited number of lookup results that are kept.
-func (p *Planner) hasManyGroups() bool { return len(p.committed) >= manyGroups }
+func (p *Planner) hasManyGroups() bool { return p.groups >= manyGroups }
 
 // keepTargets tells l.Times(), which keeps only a limited number of lookup results, which of them it must not drop. On
 // a partition with many groups, these are the results next to each offset whose timestamp is being searched for. On
