@@ -85,7 +85,7 @@ func (e *evaluation) completeGroup(verdicts []Verdict, kinds plan.StepKinds, une
 			steps.InGroup.Add(plan.NoCommitYet, e.planner.UsesEarliest(v.Group, v.Topic))
 		}
 		leavesRaiseToPlan := steps.ForVisitor && steps.Raise != nil
-		if steps.InGroup.Any() || leavesRaiseToPlan || steps.Offsets == SaveOffsets || steps.Offsets == Rewind {
+		if steps.InGroup.Any() || leavesRaiseToPlan || steps.Offsets == Rewind {
 			steps.Group, steps.InGroup.OnSidecars = v.Group, e.in.Part.LeadersOf.IsKnown()
 		}
 	}

@@ -14,8 +14,8 @@ import (
 // GroupPlan is the plan of a group, with what its alerts add to it.
 type GroupPlan struct {
 	plan.Plan
-	// SaveOffsets is set if an alert warns that the offsets will expire unless the group runs.
-	SaveOffsets bool
+	// WarnsOfExpiry is set if an alert warns that the offsets will expire unless the group runs.
+	WarnsOfExpiry bool
 	// Causes has each cause of the group's alerts once, the most urgent first.
 	Causes []PlannedCause
 }
@@ -138,7 +138,7 @@ func (p *GroupPlan) addAlerts(verdicts []Verdict) {
 	for i := range verdicts {
 		v := &verdicts[i]
 		for _, a := range v.Alerts {
-			p.SaveOffsets = p.SaveOffsets || a.Decision.Plan.Offsets == SaveOffsets
+			p.WarnsOfExpiry = p.WarnsOfExpiry || a.Decision.Plan.Offsets == RunBeforeExpiry
 			needsCure := a.state.Cause != NoCause || a.Decision.Evidence.SparkFails
 			if needsCure && !slices.Contains(p.LeftOut, v.Topic) {
 				all = append(all, topicAlert{a, v.Topic})

@@ -20,7 +20,7 @@ type Plan struct {
 	Offsets OffsetsStep
 	// InGroup has the kinds of step in the group's plan that the message lacks.
 	InGroup plan.StepKinds
-	// Group is the name of the group. It is set only for SaveOffsets, Rewind and the raise of a visitor, and if InGroup has a step.
+	// Group is the name of the group. It is set only for Rewind and the raise of a visitor, and if InGroup has a step.
 	Group string
 	// Standing is set for DeleteOffsets.
 	Standing *Standing
@@ -46,12 +46,12 @@ type OffsetsStep uint8
 
 // These are the values of an OffsetsStep.
 const (
-	KeepOffsets    OffsetsStep = iota
-	ResetOffsets               // A consumer that starts would apply auto.offset.reset.
-	Rewind                     // The group may have skipped records that are still in the log.
-	RestoreOffsets             // The offsets have expired, and the exporter does not know what they were.
-	SaveOffsets                // The offsets will expire unless the group runs.
-	DeleteOffsets              // The group seems to be retired, or to have left the topic.
+	KeepOffsets     OffsetsStep = iota
+	ResetOffsets                // A consumer that starts would apply auto.offset.reset.
+	Rewind                      // The group may have skipped records that are still in the log.
+	RestoreOffsets              // The offsets have expired, and the exporter does not know what they were.
+	RunBeforeExpiry             // The offsets will expire unless the group runs.
+	DeleteOffsets               // The group seems to be retired, or to have left the topic.
 )
 
 // Retirement says how an operator can end the alerts of a group that is no longer in use.
@@ -166,7 +166,7 @@ func (p *alertPlanner) planOffsets(steps *Plan) {
 	case c.risk == OffsetsExpired && !p.cover.RestoresOffsets:
 		steps.Offsets = RestoreOffsets
 	case c.risk == OffsetsExpire && !p.cover.RestoresOffsets:
-		steps.Offsets = SaveOffsets
+		steps.Offsets = RunBeforeExpiry
 		mayPage := p.pager.decide(*c, toRaise).why == PageFollows || p.alert.Cause == Batch
 		steps.MayRunWeekly = p.alert.Severity == alertconfig.Warning && mayPage && !p.snapshot.Groups[p.Group].HasMembers()
 	}

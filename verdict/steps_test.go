@@ -37,8 +37,7 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 			func(c *cluster) { c.stop(4 * hour).Expiry.At = c.in(3 * hour) },
 			[]string{
 				raise,
-				`2\. If the deadline has passed, use the steps on its status page\. Otherwise, start its consumers\.`,
-				`3\. If it cannot run in time, save its offsets with the command on its status page\. If it is retired, .*`,
+				`2\. If the deadline has passed, use the steps on its status page\. Otherwise, start its consumers\. If it is retired, .*`,
 			},
 		},
 	} {

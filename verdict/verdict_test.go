@@ -83,12 +83,12 @@ func TestVerdicts(t *testing.T) {
 		},
 		"offsets expire before the records": {
 			arrange: func(c *cluster) { c.stop(2 * day).Expiry.At = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
-			says: []string{"whatever the topic's retention", "start its consumers.", "save its offsets with the command on its status page"},
+			says: []string{"whatever the topic's retention", "start its consumers."},
 		},
 		"offsets expire just before the records": {
 			arrange: func(c *cluster) { c.stop(4 * hour).Expiry.At = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
 			pageSays: "also be deleted soon by retention.ms",
-			says:     []string{"start its consumers.", "'retention.ms=1814400000'\n2. ", "\n3. If it cannot run in time"},
+			says:     []string{"start its consumers.", "'retention.ms=1814400000'\n2. "},
 		},
 		"an operator rewound the stopped group": {
 			arrange: func(c *cluster) {

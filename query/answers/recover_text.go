@@ -126,8 +126,8 @@ func (r RecoverReport) offsetNotes() (lines []string) {
 		byHand = append(byHand, o.Name())
 	}
 	lines = appendAbout(lines, "This command sets no offset on %s. The group's status page says whether and how to do that.", byHand)
-	if plan.SaveOffsets {
-		lines = append(lines, "The offsets will expire unless the group runs. Its status page has the command that saves them.")
+	if plan.WarnsOfExpiry {
+		lines = append(lines, "The offsets will expire unless the group runs.")
 	}
 	return append(lines, r.Notes...)
 }

@@ -56,8 +56,8 @@ type Recovery struct {
 	// ByHand has the offsets that `recover` does not set. They belong to a share group or an external store, or to partitions that a
 	// group which never joins is not expected to read.
 	ByHand []RecoveryOffset `json:"offsets_by_hand,omitempty"`
-	// SaveOffsets is true if an alert warns that the offsets will expire.
-	SaveOffsets bool `json:"save_offsets"`
+	// WarnsOfExpiry is true if an alert warns that the offsets will expire.
+	WarnsOfExpiry bool `json:"save_offsets"`
 	// Causes has each cause of the group's alerts, the most urgent first.
 	Causes []RecoveryCause `json:"causes"`
 	// Topics lists the topics that the group must read.
@@ -235,7 +235,7 @@ func NewRecovery(p *verdict.GroupPlan, s *model.Snapshot, interval model.Millis,
 		PollInterval: interval.Duration().Seconds(), Stale: p.HasGap(plan.StalePoll), NeedsLogin: shell.Login(s.Secured),
 		Group: p.Group, Type: p.Kind.String(), HasMembers: p.HasMembers, NeverJoined: p.NeverJoined, SeemsAbandoned: p.SeemsAbandoned,
 		Raises: convert(p.Raises, newRecoveryRaise), LeftToProtect: p.LeftToProtect, UnderProtect: p.UnderProtect, NoRoom: p.NoRoom,
-		Offsets: convert(p.Offsets, newRecoveryOffset), ByHand: convert(p.ByHand, newRecoveryOffset), SaveOffsets: p.SaveOffsets,
+		Offsets: convert(p.Offsets, newRecoveryOffset), ByHand: convert(p.ByHand, newRecoveryOffset), WarnsOfExpiry: p.WarnsOfExpiry,
 		Causes:       convert(p.Causes, newRecoveryCause),
 		OtherOffsets: convert(p.OtherOffsets, newRecoveryOffset), Topics: convert(p.Topics, newRecoveryTopic),
 		Expiry:   RecoveryExpiry{When{p.Expiry}, p.ExpireOneByOne, When{p.ExpiryIfRenewed}},
@@ -251,7 +251,7 @@ func (r *Recovery) Plan() verdict.GroupPlan {
 		Group: r.Group, Kind: groupKindNamed(r.Type), At: r.Polled.Or(0),
 		HasMembers: r.HasMembers, NeverJoined: r.NeverJoined, SeemsAbandoned: r.SeemsAbandoned,
 		Raises: convert(r.Raises, RecoveryRaise.planned), LeftToProtect: r.LeftToProtect, UnderProtect: r.UnderProtect, NoRoom: r.NoRoom,
-		Offsets: convert(r.Offsets, RecoveryOffset.planned), ByHand: convert(r.ByHand, RecoveryOffset.planned), SaveOffsets: r.SaveOffsets,
+		Offsets: convert(r.Offsets, RecoveryOffset.planned), ByHand: convert(r.ByHand, RecoveryOffset.planned), WarnsOfExpiry: r.WarnsOfExpiry,
 		Causes: convert(r.Causes, func(c RecoveryCause) verdict.PlannedCause {
 			return verdict.PlannedCause{Cause: c.Cause, Topics: c.Topics}
 		}),

@@ -94,9 +94,6 @@ func (m *draft) adviseOnGroup(d *verdict.Decision) {
 	default:
 		m.addAdvice(caution, checkpointAdvice(d))
 		m.addCure(d, cureOf(d), surgeRemedy(d.Evidence.Surge))
-		if plan.Offsets == verdict.SaveOffsets {
-			m.afterwards = append(m.afterwards, Note{"If it cannot run in time, save its offsets with the command on " + m.refer.page + ".", ToGroupPage})
-		}
 	}
 }
 

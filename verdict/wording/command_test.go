@@ -52,15 +52,6 @@ func TestLoginIsAnArgumentWhateverTheName(t *testing.T) {
 	wantArguments(t, RecoverCommand("--execute", ""), "recover", "--kafka.brokers=kafka:9092", login, file, "--", "--execute")
 }
 
-func TestSavedOffsetsHaveTheRightColumns(t *testing.T) {
-	const describe = `printf 'GROUP TOPIC PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG\n%s orders 2 70 100 30\n' "$NAME"`
-	for _, name := range oddNames {
-		if got := runWith(t, describe, saveOffsetsStep(name, true).Commands.String()+"; cat ./*.csv", "NAME="+name); got != "orders,2,70\n" {
-			t.Errorf("the file for %q has %q", name, got)
-		}
-	}
-}
-
 func TestPreviewOfAnAbandonedStreamsGroupNeedsNoMembers(t *testing.T) {
 	note := NoteOn(verdict.Standing{Group: "app", Kind: model.KindStreams, Status: forecast.StatusAbandoned})
 	const want = `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group 'app' --all-topics --reset-offsets --to-current --dry-run --export`

@@ -202,3 +202,5 @@ func block(commands []Command) shell.Line {
 	}
 	return shell.Join(lines, "\n")
 }
+
+const consumerGroupsTool = "kafka-consumer-groups.sh"

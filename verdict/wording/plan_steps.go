@@ -38,7 +38,6 @@ const (
 	StepRewind            StepKind = "rewind"
 	StepByHand            StepKind = "by-hand"
 	StepNote              StepKind = "note" // The step has only words, and may stand anywhere.
-	StepSave              StepKind = "save"
 	StepBackfill          StepKind = "backfill"
 	StepStart             StepKind = "start"
 )
@@ -60,9 +59,6 @@ const maxNamedInPlan = 3
 // PlanSteps returns the steps of a plan for someone who uses Kafka's own tools. The last says whether to start the consumers.
 func PlanSteps(p verdict.GroupPlan) []PlanStep {
 	steps := slices.Concat(raiseSteps(&p), offsetSteps(&p), byHandSteps(&p), notRaisedSteps(&p), causeSteps(&p))
-	if p.SaveOffsets {
-		steps = append(steps, saveOffsetsStep(p.Group, p.HasMembers))
-	}
 	if len(p.Backfill) > 0 {
 		steps = append(steps, PlanStep{Kind: StepBackfill, Note: backfillNote(p.Backfill)})
 	}

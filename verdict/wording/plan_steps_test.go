@@ -143,7 +143,7 @@ func TestLastStepIsTheAnswerAboutTheStart(t *testing.T) {
 		"no limit":                         {plan.OffsetKept, func(p *groupPlan) { p.Expiry = model.Known(model.Forever) }, "Start the consumers."},
 		"overdue":                          {plan.OffsetKept, func(p *groupPlan) { p.Expiry = overdue }, "Start " + atOnce},
 		"before a raise":                   {plan.OffsetKept, func(p *groupPlan) { p.Expiry, p.Raises = overdue, oneRaise }, "Raise the retention first, or start " + atOnce},
-		"backfill":                         {plan.OffsetKept, func(p *groupPlan) { p.Backfill, p.SaveOffsets = make([]plan.Backfill, 1), true }, "Start " + inTime},
+		"backfill":                         {plan.OffsetKept, func(p *groupPlan) { p.Backfill = make([]plan.Backfill, 1) }, "Start " + inTime},
 		"partial, but an offset must move": {plan.BelowLogStart, func(p *groupPlan) { p.AddGap(plan.ReadFailed) }, wait},
 		"partial": {
 			plan.OffsetKept, func(p *groupPlan) { p.AddGap(plan.ReadFailed) },

@@ -54,9 +54,6 @@ func TestLongNamesCostNoStep(t *testing.T) {
 				d.Cause, d.Risk, d.Threat.Jump, d.Evidence.HasMembers = cause, risk, &verdict.Jump{}, true
 				d.Plan.InGroup = plan.StepKinds{Commits: true, Rewinds: true, Moves: moves, Waits: moves, OnlyBelowLogStart: moves, OnSidecars: true}
 				d.Plan.Retirement, d.Plan.HeldTopic = verdict.NotRetired, longTopic
-				if risk == verdict.OffsetsExpire && !moves {
-					d.Plan.Offsets = verdict.SaveOffsets
-				}
 				steps := Of(d).Steps.Listed()
 				wantInMessage(t, d, steps[0].Command.For(shell.NeedsLogin)) // The note of the raise has a shorter form.
 				for _, step := range steps[1:] {
@@ -71,6 +68,5 @@ func TestLongNamesCostNoStep(t *testing.T) {
 const (
 	doNotStart = "Do not start or restart it until recover or its status page says so."
 	followPlan = "Follow the plan on its status page, or run this and do what it says."
-	saveOnPage = "If it cannot run in time, save its offsets with the command on its status page."
 	backfill   = "Backfill the deleted offsets, which its status page lists."
 )

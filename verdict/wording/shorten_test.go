@@ -82,7 +82,7 @@ func TestShortenedWarningAboutAnExpiryKeepsItsAnswers(t *testing.T) {
 		d.Alert, d.Risk, d.Cause, d.Paging = verdict.LossPredicted, verdict.OffsetsExpire, cause, verdict.PageFollows
 		d.Threat = verdict.Threat{Deletion: &verdict.Deletion{}}
 		d.Plan.Raise.Limits = topicconfig.Limits{Age: 21 * 24 * 60 * minute}
-		d.Plan.Offsets, d.Plan.InGroup, d.Plan.MayRunWeekly = verdict.SaveOffsets, plan.StepKinds{OtherRaises: true}, true
-		wantInMessage(t, d, "A page will follow.", "If it runs weekly", "If it is retired", saveOnPage, followPlan)
+		d.Plan.Offsets, d.Plan.InGroup, d.Plan.MayRunWeekly = verdict.RunBeforeExpiry, plan.StepKinds{OtherRaises: true}, true
+		wantInMessage(t, d, "A page will follow.", "If it runs weekly", "If it is retired", followPlan)
 	}
 }

@@ -70,3 +70,8 @@ func staleNote(s verdict.Standing) string {
 	}
 	return text
 }
+
+// exportOffsets returns the read-only command that prints all committed offsets of a group without members.
+func exportOffsets(group string) Command {
+	return Tool(consumerGroupsTool).Group(group).With("--all-topics", "--reset-offsets", "--to-current", "--dry-run", "--export")
+}

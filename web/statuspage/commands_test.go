@@ -49,7 +49,7 @@ func TestEveryCommandLogsInIfTheExporterDoes(t *testing.T) {
 		commands []string
 	}{
 		{withAbandonedGroup, []string{"--alter", "--reset-offsets", "--describe --group", "--delete --group"}},
-		{exportertest.DeadlinesReport, []string{"--from-file", "--to-current"}},
+		{exportertest.DeadlinesReport, []string{"--from-file"}},
 	} {
 		for _, secured := range []bool{false, true} {
 			synctest.Test(t, func(t *testing.T) {

@@ -29,8 +29,8 @@ func TestEveryPageShowsTheEarliestDeadline(t *testing.T) {
 			safeFor    time.Duration
 		}{
 			"skipped":    {"level-critical records may be lost", "orders,0,10 payments,0,10 >reset.csv", time.Hour},
-			"expiring":   {"level-critical 2h", "--to-current", 2 * time.Hour},
-			"unseen":     {"level-warning 30m", "--to-current", 30 * time.Minute},
+			"expiring":   {"level-critical 2h", "Start the consumers before", 2 * time.Hour},
+			"unseen":     {"level-warning 30m", "Start the consumers", 30 * time.Minute},
 			"tombstones": {"level-warning 3h", "A higher delete.retention.ms does not keep", 3 * time.Hour},
 			"retention":  {"level-none 3d", "Start the consumers before", 71 * time.Hour},
 		} {

@@ -1,9 +1,7 @@
 package versions
 
 import (
-	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -110,11 +108,6 @@ func consumerSkips(s *scene) {
 
 func offsetsExpire(s *scene) {
 	harness.Await(s.t, "the expiry warns", func() bool { return s.verdict().Severity != "none" })
-	s.run(harness.SaveCommand(s.t, s.exporter, s.name))
-	saved, _ := filepath.Glob(filepath.Join(s.dir, "*"))
-	if text, err := os.ReadFile(strings.Join(saved, "")); !strings.Contains(string(text), "expiry,0,10") {
-		s.t.Errorf("the saved offsets are %q: %v", text, err)
-	}
 	forecast := time.UnixMilli(int64(s.awaitPage("offsets_expire").Deadline.Or(0)))
 	s.awaitPage("offsets_expired")
 	// The forecast may be a poll early. Then come the broker's check, and two polls that miss the group.

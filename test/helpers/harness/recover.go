@@ -122,26 +122,13 @@ func textIn(markup string, element *regexp.Regexp) string {
 	return html.UnescapeString(htmlTag.ReplaceAllString(found[1], ""))
 }
 
-// PlanCommands returns the blocks of Kafka's commands on a group's status page, without the one that saves its offsets.
+// PlanCommands returns the blocks of Kafka's commands on a group's status page.
 func PlanCommands(t *testing.T, exporter *endtoend.Program, group string) (blocks []string) {
 	t.Helper()
 	for _, step := range Steps(t, exporter, group) {
-		if step.Commands != "" && step.Kind != "save" {
+		if step.Commands != "" {
 			blocks = append(blocks, step.Commands)
 		}
 	}
 	return blocks
-}
-
-// SaveCommand returns the command on a group's status page that saves its offsets.
-func SaveCommand(t *testing.T, exporter *endtoend.Program, group string) string {
-	t.Helper()
-	steps := Steps(t, exporter, group)
-	for _, step := range steps {
-		if step.Kind == "save" {
-			return step.Commands
-		}
-	}
-	t.Fatalf("no step saves the offsets of %s: %+v", group, steps)
-	return ""
 }

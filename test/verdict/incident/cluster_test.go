@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -86,28 +84,6 @@ func (in *incident) obeyUntilStart(n notification) {
 	output := in.obey(n)
 	in.t.Logf("recover printed:\n%s", output)
 	harness.WantStart(in.t, output)
-}
-
-// wantSaved checks that the commands have saved one file of offsets, and that it has these rows in any order. It returns
-// the path of the file, whose name begins with stem.
-func (in *incident) wantSaved(stem string, rows ...string) string {
-	in.t.Helper()
-	files, err := filepath.Glob(filepath.Join(in.workDir, stem+"-offsets-*.csv"))
-	if err != nil || len(files) != 1 {
-		in.t.Fatalf("the saved files are %q, want one: %v", files, err)
-	}
-	in.wantRows(files[0], rows...)
-	return files[0]
-}
-
-// wantRows checks that a file has these rows, in any order. They must be given in ascending order.
-func (in *incident) wantRows(file string, rows ...string) {
-	in.t.Helper()
-	saved, err := os.ReadFile(file)
-	harness.Must(in.t, err)
-	if !slices.Equal(slices.Sorted(slices.Values(strings.Fields(string(saved)))), rows) {
-		in.t.Errorf("%s has %q, want the rows %q", file, saved, rows)
-	}
 }
 
 // topic has partitions that all get the same records.

@@ -166,9 +166,6 @@ func groupIsReset(in *incident) {
 	m.wantOneIncident()
 }
 
-// saveOnPage is what a message says before an expiry.
-const saveOnPage = "save its offsets with the command on its status page"
-
 // wantSkipped checks that a page gives the records between two sets of offsets, and their deadline. The exporter cannot
 // tell which records the group read between its reset and its first commit.
 func wantSkipped(t *testing.T, m *monitor, from, to offsets, readableUntil time.Time) notification {
@@ -232,9 +229,7 @@ func offsetsExpire(in *incident) {
 	if !maps.Equal(l.committed(group), stoppedAt) {
 		t.Error("the page came after the expiry")
 	}
-	page.wantSaying(t, "will lose its offsets on "+l.name, "It has no members", "offsets will expire", "whatever the topic's retention", saveOnPage)
-	in.run(harness.SaveCommand(t, m.exporter, group))
-	in.wantSaved(group, l.name+",0,10", l.name+",1,10", l.name+",2,10")
+	page.wantSaying(t, "will lose its offsets on "+l.name, "It has no members", "offsets will expire", "whatever the topic's retention")
 	harness.Await(t, "the exporter reports the expiry", func() bool {
 		return len(m.query(`kafka_retention_verdict_severity{risk="offsets_expired"} == 3`)) > 0
 	})
@@ -296,7 +291,7 @@ func (m *monitor) awaitLossMessage(what, matchers string) notification {
 	return notification{Text: alerts[0].Labels["message"]}
 }
 
-// Kafka's tool cannot export the offsets of a group with members.
+// The offsets on a topic that a group has left expire although the group has members.
 func topicIsLeft(in *incident) {
 	t, group := in.t, "left behind"
 	kept, left := in.createTopic("kept", 1), in.createTopic("orders", 2)
@@ -311,7 +306,5 @@ func topicIsLeft(in *incident) {
 	in.consume(group, earliest(), kept)
 	left.write(100, time.Now())
 
-	m.awaitSeries(`kafka_retention_verdict_alert{message=~"(?s).*` + saveOnPage + `.*"}`)
-	in.run(harness.SaveCommand(t, m.exporter, group))
-	in.wantSaved("left_behind", kept.name+",0,10", left.name+",0,10", left.name+",1,10")
+	m.awaitSeries(`kafka_retention_verdict_alert{message=~"(?s).*offsets will expire.*"}`)
 }

@@ -52,7 +52,6 @@ func TestIncidentsWithLogin(t *testing.T) {
 		"one offset is below the log start": withLogin("below", oneOffsetIsBelowLogStart),
 		"a group resets itself":             withLogin("running", groupResetsItself),
 		"offsets expire under a page":       withLogin("expired", offsetsExpireUnderPage),
-		"saved offsets are restored":        withLogin("saved", savedOffsetsAreRestored),
 	}.Run(t)
 }
 
@@ -142,7 +141,7 @@ func (in *incident) stopUntilExpiryPages(group string) (topic, *monitor, notific
 	m := in.readAndStop(group, l)
 	l.write(300, time.Now())
 	page := m.await(pager, "a page before the expiry", anything)
-	page.wantSaying(in.t, group+" has stopped, and will lose its offsets on "+l.name, "Otherwise, start its consumers", saveOnPage)
+	page.wantSaying(in.t, group+" has stopped, and will lose its offsets on "+l.name, "Otherwise, start its consumers")
 	return l, m, page
 }
 
@@ -170,29 +169,4 @@ func offsetsExpireUnderPage(in *incident) {
 	in.obeyUntilStart(last)
 	l.wantResumesAt(group, offsets{0: 10, 1: 10})
 	m.wantOneIncident()
-}
-
-// The offsets are saved before they expire, and once more afterwards, when there is nothing to save.
-func savedOffsetsAreRestored(in *incident) {
-	t, group := in.t, in.prefix
-	l, m, _ := in.stopUntilExpiryPages(group)
-	save := harness.SaveCommand(t, m.exporter, group)
-	statusPage := m.statusPageOf(group)
-	in.run(save)
-	rows := []string{l.name + ",0,10", l.name + ",1,10"}
-	file := in.wantSaved(group, rows...)
-
-	harness.Await(t, "the offsets expire", func() bool {
-		fetched, err := in.kafka.Admin().FetchOffsets(t.Context(), group)
-		return err == nil && len(fetched.Offsets()) == 0
-	})
-	out, exit := in.shell().Run(t, save) // It may fail, because the group is gone.
-	t.Logf("the second save had exit code %d, and printed:\n%s", exit, out)
-	in.wantRows(file, rows...)
-
-	// The note has only the options of the restore. They replace those of the save.
-	tool, _, _ := strings.Cut(save, " --all-topics")
-	options := statusPage.find(t, `(--reset-offsets --from-file FILE --execute)`)
-	in.run(tool + " " + strings.Replace(options, "FILE", filepath.Base(file), 1))
-	l.wantResumesAt(group, offsets{0: 10, 1: 10})
 }
