@@ -19,8 +19,8 @@ test: ## quick tests that need Go alone
 check: ## lint, guards and tests with a real broker; what CI runs
 	test/run
 
-full: ## the long tests; PARTS="fuzz chart" selects some
-	test/full $(PARTS)
+full: ## the long tests; STEPS="stories outputs" selects some
+	test/full $(STEPS)
 
 vulnerabilities: ## known vulnerabilities in what the binary calls; needs the internet
 	go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 .

@@ -12,6 +12,7 @@ import (
 
 	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/test/helpers/monitoring"
+	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/test/helpers/wait"
 	"kafka-retention-exporter/test/outputs/stack"
 )
@@ -28,6 +29,9 @@ func TestAQuickCureLeadsToADigestWithItsRollback(t *testing.T) {
 	)
 	for form, o := range forms() {
 		t.Run(form, func(t *testing.T) {
+			if o.Portable {
+				tier.Full(t)
+			}
 			t.Parallel()
 			var metrics atomic.Value
 			report := func(reason, message string) {

@@ -85,6 +85,9 @@ func TestPromtoolRunsRuleTests(t *testing.T) {
 			t.Parallel()
 			for _, file := range ruleTests(t, o) {
 				t.Run(filepath.Base(file), func(t *testing.T) {
+					if lastsDays := strings.Contains(file, "_day"); lastsDays {
+						tier.Full(t)
+					}
 					t.Parallel()
 					// title_test.go checks these annotations.
 					runRuleTest(t, withoutAnnotations(t, o, "title", "text", "link", "status_page"), read(t, file))

@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // clusterSnapshot returns a poll with readers groups on each partition. Each group reads ten
@@ -159,6 +160,7 @@ func heap() int64 {
 }
 
 func TestStateSizePerPair(t *testing.T) {
+	tier.Run(t)
 	const pairs, maximum = 10_000, 1000 // includes the map entry and a share of the group's state
 	got := (stateBytes(200, pairs/200) - stateBytes(200, 0)) / pairs
 	t.Logf("%d bytes per pair", got)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // burstyProducer draws a new batch size every 5 s.
@@ -22,6 +23,7 @@ func burstyProducer(seed int64) func(model.Instant) []model.Instant {
 // Calibrated prediction intervals are narrow for exact deadlines and wide for bursty traffic. Both
 // cover about 90 % of the deletions.
 func TestIntervalWidthFollowsForecastError(t *testing.T) {
+	tier.Run(t)
 	for _, c := range []struct {
 		name            string
 		sim             simulation

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // runCycles simulates 20 records per second in one-hour segments, and a group that reads for on of
@@ -42,6 +43,7 @@ func runCycles(t *testing.T, on, period model.Millis, mean float64, leaves bool,
 // The group averages 80 % of the produce rate. It must count neither as catching up while it reads
 // nor as stalled while it pauses.
 func TestStopStartConsumerThatFallsBehind(t *testing.T) {
+	tier.Run(t)
 	for name, c := range map[string]struct {
 		on, period model.Millis
 		leaves     bool

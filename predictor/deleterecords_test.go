@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // fileSizes reports the size of all records from base on: DeleteRecords does not shrink a segment
@@ -87,6 +88,7 @@ func TestDeletedFirstRecordOfTheActiveSegment(t *testing.T) {
 // segments below it. The log shrinks almost as it would by retention, but the floor must not treat
 // the log start as a segment base.
 func TestFloorAfterDeleteRecordsInsideASegment(t *testing.T) {
+	tier.Run(t)
 	const retention = 120 * second
 	for i := range 30 {
 		at, to := epoch.Add(250*second+model.Millis(2*i)*second), model.Offset(0)

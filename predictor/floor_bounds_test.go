@@ -7,10 +7,12 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // Batches far larger than any seen before roll segments earlier than expected.
 func TestFloorHoldsThroughABurstOfLargeBatches(t *testing.T) {
+	tier.Run(t)
 	random := rand.New(rand.NewSource(9))
 	tight := 0
 	for range 20 {
@@ -24,6 +26,7 @@ func TestFloorHoldsThroughABurstOfLargeBatches(t *testing.T) {
 // After an idle night has emptied the log, a new peak rate fills a segment between two size reads.
 // The floor must not assume that it still has room.
 func TestFloorHoldsWithStaleSizes(t *testing.T) {
+	tier.Run(t)
 	const retention, night = model.Millis(60_000), model.Millis(400_000)
 	for shift := range model.Millis(20) {
 		set := settings(retention, -1, 7*86_400_000)
@@ -130,6 +133,7 @@ func runTimeRolled(t *testing.T, batch func() int, skipPoll func(model.Instant) 
 // Most segments start with a single-record batch. A larger batch moves the base before the record
 // that caused the roll.
 func TestFloorHoldsForMixedBatchSizes(t *testing.T) {
+	tier.Run(t)
 	random := rand.New(rand.NewSource(11))
 	for range 12 {
 		w := runTimeRolled(t, func() int {

@@ -9,9 +9,11 @@ import (
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestAReportReadsAsItWasPacked(t *testing.T) {
+	tier.Run(t)
 	p := predictor.New(predictor.Config{Poll: pollInterval})
 	withoutB := func(key model.ReaderKey) bool { return key.Group != "b" }
 	for at := hour; at < hour+30*minute; at += pollInterval {

@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/kafkalog"
 	"kafka-retention-exporter/test/helpers/reporttest"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // race simulates a consumer against retention for days, at production scale: polls every 30 s and
@@ -309,6 +310,7 @@ type limits struct {
 
 // Each group's capacity varies by 20 % every ten minutes.
 func TestConsumersRacingRetention(t *testing.T) {
+	tier.Run(t)
 	full := constant(1e6)
 	for _, c := range []struct {
 		name   string

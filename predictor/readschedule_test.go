@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // scheduledReads adds a second predictor to a simulation. The first sees everything at every poll,
@@ -94,6 +95,7 @@ func isLost(f forecast.Pair) bool {
 // Retention checks are many polls apart. Deferring log start reads must change neither when a loss
 // is reported nor its count, and no read is deferred beyond a check interval.
 func TestDeferredReadsHideNoLoss(t *testing.T) {
+	tier.Run(t)
 	random := rand.New(rand.NewSource(7))
 	readings, polls, lost := 0, 0, 0
 	for range 150 {

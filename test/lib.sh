@@ -34,7 +34,7 @@ step() {
 	shift
 	printf '\n== %s\n' "$name"
 	"$@" || result=FAILED
-	printf '%-58s %8d  %s\n' "$name" $((SECONDS - start)) "$result" >>"$table"
+	printf '%8d  %s  %s\n' $((SECONDS - start)) "$result" "$name" >>"$table"
 }
 
 # recorded_step NAME COMMAND...: a step whose result is added to the file $results, with the commit. A step that has a
@@ -42,7 +42,7 @@ step() {
 recorded_step() {
 	local commit earlier
 	commit=$(git rev-parse HEAD)
-	earlier=$(grep -s "^$commit $1 " "$results")
+	earlier=$(grep -s "^$commit " "$results" | awk -v name="$1" -F '  (passed|FAILED)  ' '$2 == name')
 	if [ -n "$earlier" ]; then
 		printf '%s\n' "${earlier#* }" >>"$table"
 		return
@@ -153,8 +153,7 @@ in_modules() {
 	return $ok
 }
 
-# packages_except PACKAGE...: lists the other packages of the main module that have tests. Both tiers
-# end with this remainder, so a new package cannot be forgotten.
+# packages_except PACKAGE...: lists the other packages of the main module that have tests.
 packages_except() {
 	local all dir
 	all=$(go list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...) || return
@@ -318,12 +317,12 @@ finish() {
 	local passed failed skipped
 	printf '\n%8s  %s\n' seconds "the slowest tests"
 	slowest_tests
-	printf '\n%-58s %8s  %s\n' step seconds result
+	printf '\n%8s  %s  %s\n' seconds result step
 	cat "$table"
-	printf '%-58s %8d\n' "the whole run" $SECONDS
+	printf '%8d          %s\n' $SECONDS "the whole run"
 	read -r passed failed skipped < <(awk '{p += $1; f += $2; s += $3} END {print p + 0, f + 0, s + 0}' "$counts")
-	passed=$((passed + $(grep -c 'passed$' "$table")))
-	failed=$((failed + $(grep -c 'FAILED$' "$table")))
+	passed=$((passed + $(grep -c '^ *[0-9]*  passed' "$table")))
+	failed=$((failed + $(grep -c '^ *[0-9]*  FAILED' "$table")))
 	printf '\n%d passed, %d failed, %d skipped\n' "$passed" "$failed" "$skipped"
 	[ "$failed" = 0 ]
 }

@@ -46,13 +46,13 @@ jobs:
   full:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-latest
-    # The step "image" mounts a file system.
+    # The test of the image mounts a file system.
     container: {image: "golang:1.27-bookworm", options: --init --cap-add SYS_ADMIN --security-opt apparmor=unconfined}
     timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:
-        part: [predictor, collector, faults, verdict, scenarios, outputs, protect, inputs, day, release]
+        step: [protect, predictor, stories, simulations, mutants, collector, faults, verdict, outputs, inputs, day, release, kubernetes]
     steps:
       - uses: actions/checkout@v6
         with: {persist-credentials: false, fetch-depth: 0}
@@ -60,7 +60,7 @@ jobs:
         with: *caches
       - *languages
       - *maven
-      - run: micromamba run --name tests test/full ${{ matrix.part }}
+      - run: micromamba run --name tests test/full ${{ matrix.step }}
 
   vulnerabilities:
     if: github.event_name == 'schedule'

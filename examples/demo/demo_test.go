@@ -151,7 +151,7 @@ func (d *demo) awaitLoss(group string) (forecast, seen model.Instant) {
 }
 
 func TestLossComesWhenItWasForecast(t *testing.T) {
-	tier.Run(t)
+	tier.Full(t)
 	d := startDemo(t)
 	d.awaitForecasts()
 	for _, path := range []string{"/-/ready", "/-/healthy", "/", "/metrics", "/api/v1/forecasts"} {

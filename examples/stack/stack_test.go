@@ -74,7 +74,7 @@ func normalize(text string) string {
 }
 
 func TestAnAlertAboutTheLosingGroupArrives(t *testing.T) {
-	tier.Run(t)
+	tier.Full(t)
 	if missing := monitoring.Missing(); len(missing) > 0 {
 		if os.Getenv("KRE_BROKER") == "1" {
 			t.Fatalf("programs are missing: apt-get install --no-install-recommends %v", missing)
@@ -157,7 +157,7 @@ func (s *stack) checkCleanedUp() {
 }
 
 func TestNamesMissingPackages(t *testing.T) {
-	tier.Run(t)
+	tier.Full(t)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	command := exec.CommandContext(ctx, build.Program(t, importPath), "--web.listen-address=127.0.0.1:0")

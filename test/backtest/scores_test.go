@@ -28,7 +28,7 @@ type scores map[string]float64
 // TestFixedSeedScores fails when a floor of the time rule is late, and when any score differs from
 // the committed one. It uses generated traffic only, so it needs no files outside the repository.
 func TestFixedSeedScores(t *testing.T) {
-	tier.Run(t)
+	tier.Full(t)
 	result, _ := scoreAll(options{Seed: 20261130, Short: true, episodes: 6, log: io.Discard}, sim.Families())
 	if err := checkTimeFloors(result); err != nil {
 		t.Fatal(err)

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 var getenvCall = regexp.MustCompile(`os\.Getenv\("(KRE_[A-Z_]+)"\)`)
@@ -16,18 +18,23 @@ var getenvCall = regexp.MustCompile(`os\.Getenv\("(KRE_[A-Z_]+)"\)`)
 // longForm matches a test of which test/run leaves out a part.
 var longForm = regexp.MustCompile(`tier\.(Is)?Full\(|kafkatest\.(Start|Require)`)
 
-// TestEveryLongFormIsInAPart checks the list of test/full against the tree and against the manual.
-func TestEveryLongFormIsInAPart(t *testing.T) {
+// TestEveryLongFormIsInAStep checks the list of test/full against the tree, the manual and the workflow.
+func TestEveryLongFormIsInAStep(t *testing.T) {
+	tier.Uncached()
 	list, err := exec.CommandContext(t.Context(), "../full", "--list").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
 	manual := textOf(t, "../../docs/development/testing.md")
+	_, weekly, _ := strings.Cut(textOf(t, "../../.github/workflows/ci.yml"), "step: [")
+	weekly, _, _ = strings.Cut(weekly, "]")
 	for line := range strings.Lines(string(list)) {
-		for _, name := range strings.Fields(line)[:2] {
-			if !strings.Contains(manual, "`"+name+"`") {
-				t.Errorf("docs/development/testing.md does not name the part or step %s", name)
-			}
+		step := strings.Fields(line)[0]
+		if !strings.Contains(manual, "`"+step+"`") {
+			t.Errorf("docs/development/testing.md does not name the step %s", step)
+		}
+		if !slices.Contains(strings.Split(weekly, ", "), step) {
+			t.Errorf("the weekly workflow does not run the step %s", step)
 		}
 	}
 	words := strings.Fields(string(list))
@@ -43,7 +50,7 @@ func TestEveryLongFormIsInAPart(t *testing.T) {
 		case strings.HasSuffix(path, "_test.go") && !slices.Contains(words, strings.TrimSuffix("./"+filepath.Dir(path), "/.")):
 			_, err := os.Stat(filepath.Join("../..", filepath.Dir(path), "go.mod"))
 			if isModule := err == nil; isModule || longForm.MatchString(textOf(t, "../../"+path)) {
-				t.Errorf("no part of test/full runs %s", path)
+				t.Errorf("no step of test/full runs %s", path)
 			}
 		}
 		return nil

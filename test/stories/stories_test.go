@@ -15,7 +15,19 @@ var update = flag.Bool("update", false, "rewrite the expected lines of the stori
 
 func TestStories(t *testing.T) {
 	tier.Run(t)
-	files, err := filepath.Glob("testdata/*.txt")
+	playFiles(t, "testdata/*.txt")
+}
+
+// TestLongStories plays those that take seconds each.
+func TestLongStories(t *testing.T) {
+	if !*update {
+		tier.Full(t)
+	}
+	playFiles(t, "testdata/long/*.txt")
+}
+
+func playFiles(t *testing.T, pattern string) {
+	files, err := filepath.Glob(pattern)
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no stories: %v", err)
 	}

@@ -55,7 +55,7 @@ func TestUntrueFiguresAreCaught(t *testing.T) {
 	for _, figure := range untrueFigures {
 		t.Run(figure.name, func(t *testing.T) {
 			sources := mutant.Apply(t, "../..", []mutant.Edit{figure.edit})
-			out := mutant.Test(t, sources, "^TestStories$/^"+figure.story+"$")
+			out := mutant.Test(t, sources, "^Test(Long)?Stories$/^"+figure.story+"$")
 			if !strings.Contains(out, figure.words) {
 				t.Fatalf("the truth check of %s does not say %q:\n%s", figure.story, figure.words, out)
 			}

@@ -3,7 +3,7 @@
 // evenly over the 30 s interval. Each is compared with the gaps that real consumers saw; see
 // test/helpers/harness.
 //
-//	test/full operations
+//	test/full test/faults/operations
 //	KRE_BROKER=1 KRE_FULL=1 go test -v -run TestLeaderStops ./test/faults/operations  # about 5 minutes
 //
 // KRE_OPERATIONS_BINARY is the absolute path of another exporter to test, such as a release.

@@ -67,7 +67,7 @@ func playBesideBadBroker(t *testing.T, d delay, from time.Duration) (out besideB
 }
 
 func TestOneBadBrokerOfThree(t *testing.T) {
-	tier.Run(t)
+	tier.Full(t)
 	control := playBesideBadBroker(t, everything(0), 0)
 	for name, d := range map[string]delay{
 		"2s": everything(2 * time.Second), "4s": everything(4 * time.Second), "8s": everything(8 * time.Second), "frozen": everything(never),

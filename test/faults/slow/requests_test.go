@@ -73,12 +73,13 @@ var kindsOfRequest = []kmsg.Key{
 
 func TestOneSlowKindOfRequest(t *testing.T) {
 	tier.Run(t)
-	starts := []time.Duration{0}
+	starts, delays := []time.Duration{0}, []time.Duration{8 * time.Second}
 	if tier.IsFull() {
+		delays = append(delays, 2*time.Second, time.Minute)
 		starts = append(starts, 15*time.Minute)
 	}
 	for _, key := range kindsOfRequest {
-		for _, late := range []time.Duration{2 * time.Second, 8 * time.Second, time.Minute} {
+		for _, late := range delays {
 			for _, from := range starts {
 				t.Run(fmt.Sprintf("%s by %v from %v", key.Name(), late, from), func(t *testing.T) {
 					t.Parallel()

@@ -25,6 +25,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/fakebroker"
 	"kafka-retention-exporter/test/helpers/locked"
+	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/test/helpers/wire"
 )
 
@@ -135,6 +136,7 @@ func inWorld(t *testing.T, brokers int, test func(*world)) {
 }
 
 func inWorldWith(t *testing.T, options fakebroker.Options, test func(*world)) {
+	tier.Run(t)
 	synctest.Test(t, func(t *testing.T) {
 		options.Network = &kfake.VirtualNetwork{}
 		c, err := fakebroker.Start(t.Context(), options)

@@ -18,7 +18,7 @@ import (
 // TestPanels compares what Grafana's own packages make of each panel with the truth of the scenes, and follows the links.
 func TestPanels(t *testing.T) {
 	if os.Getenv("KRE_PANELS") != "1" {
-		t.Skip("needs Node.js, and runs in test/full panels")
+		t.Skip("needs Node.js, and runs in test/full")
 	}
 	s := recordScenes(t)
 	g := startGrafana(t, s)

@@ -19,7 +19,7 @@ import (
 const disturbedExporters = 6
 
 func TestGapsOfThreePollsChangeNoVerdict(t *testing.T) {
-	tier.Run(t)
+	tier.Full(t)
 	seeds := uint64(4)
 	if tier.IsFull() {
 		seeds = 100

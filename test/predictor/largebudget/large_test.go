@@ -15,14 +15,13 @@ import (
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/test/collector/budget"
 	"kafka-retention-exporter/test/helpers/kfaketest"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // With 10,000 partitions and 200 stopped groups, most polls after the timestamp lookups send only
 // ListGroups, OffsetFetch, two ListOffsets and DescribeConfigs (for topics with lag).
 func TestLargeClusterRequestBudget(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes about 15 s of CPU")
-	}
+	tier.Full(t)
 	// After the first ten polls, the logs of lagging groups are studied 200 at a time. That takes a few more lookups.
 	const interval, startPolls, studyPolls = 10 * time.Second, 10, 12
 	synctest.Test(t, func(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 // A service generates new group IDs all the time. Each group reads for half a day, and its offset expires a day later. The memory
 // and the state file must stop growing once the first groups are forgotten. KRE_FULL=1 has 2,000 groups a day in place of 40.
 func TestExpiredGroupsLevelOff(t *testing.T) {
-	tier.Run(t)
+	tier.Full(t)
 	groupsPerDay := 40
 	if tier.IsFull() {
 		groupsPerDay = 2000

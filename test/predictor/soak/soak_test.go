@@ -29,7 +29,7 @@ import (
 // An exporter's heap after seven days may exceed another's after two only by slack.
 // KRE_FULL=1 polls every 30 seconds instead of every 20 minutes.
 func TestHeapStaysFlatForAWeek(t *testing.T) {
-	tier.Run(t)
+	tier.Full(t)
 	interval := 20 * time.Minute
 	if os.Getenv("KRE_FULL") == "1" {
 		interval = 30 * time.Second

@@ -12,11 +12,13 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/test/helpers/wait"
 )
 
 // The program shows what its default flags serve after one poll. Some series need more polls, which run in virtual time.
 func TestDefaultFlagsGiveAtMost18000SeriesFor1000Topics(t *testing.T) {
+	tier.Full(t)
 	const mostSeries = 18_000
 	c := cluster{layout: defaultConfigs, workload: calm, topics: 1000, readers: 1}
 	realClock := func(io.Reader) (int64, error) { return time.Now().Unix(), nil }

@@ -27,7 +27,7 @@ func measureOneGroup(tb testing.TB, topics int) result {
 }
 
 func TestStateAndAnswersGrowWithTheTopicsOfAGroup(t *testing.T) {
-	tier.Run(t)
+	tier.Full(t)
 	const maxGrowth = 10.5 // Linear growth is 10, and larger counts have more digits.
 	small, large := measureOneGroup(t, smallGroupTopics), measureOneGroup(t, largeGroupTopics)
 	compare := func(what string, smallMB, largeMB float64) {

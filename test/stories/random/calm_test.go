@@ -22,7 +22,7 @@ import (
 
 // TestCalmTwins requires that the sums of calm groups change no verdict, total or metric. One twin's reports have no such sums.
 func TestCalmTwins(t *testing.T) {
-	judgeSeeds(t, quarterOf(200, 8, 68, 70, 122), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(200, 2, 68, 70, 122), func(seed uint64) judgement {
 		text := newCalmScript(seed).text()
 		calmPolls, err := compareWithoutCalm(text)
 		if calmPolls == 0 {

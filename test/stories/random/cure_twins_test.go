@@ -40,7 +40,7 @@ const (
 func TestCureTwins(t *testing.T) {
 	for _, w := range []way{byNotification, byStatusPage, byRecover} {
 		t.Run(string(w), func(t *testing.T) {
-			judgeSeeds(t, quarterOf(200, 5, 25, 56, 146, 199, 60016), func(seed uint64) judgement { return judgeCure(seed, w) })
+			judgeSeeds(t, quarterOf(200, 2, 25, 56, 146, 199, 60016), func(seed uint64) judgement { return judgeCure(seed, w) })
 		})
 	}
 }

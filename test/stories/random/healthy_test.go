@@ -27,7 +27,7 @@ import (
 func TestHealthyGroups(t *testing.T) {
 	traces := recordedTraffic(t)
 	var pagesAboveHalf, backlogsAboveHalf atomic.Int64
-	judgeSeeds(t, quarterOf(300, 16), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 2), func(seed uint64) judgement {
 		run := &healthyRun{sizeScript: newHealthyScript(seed, traces)}
 		story, err := run.play()
 		switch {

@@ -16,7 +16,7 @@ import (
 // TestInvalidOffsets adds partitions under stopped, periodic and running groups, beside one that begins beyond the log end. The
 // truth check requires all that they miss on their accounts. A group that is not required pages only for a deletion.
 func TestInvalidOffsets(t *testing.T) {
-	judgeSeeds(t, quarterOf(300, 12, 54, 5032), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 2, 54, 5032), func(seed uint64) judgement {
 		s := player.New()
 		s.Exporter.Polled = append(s.Exporter.Polled, func(r *engine.Result) {
 			for _, v := range r.Verdicts {

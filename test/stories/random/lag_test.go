@@ -28,7 +28,7 @@ const (
 
 func TestMaxLag(t *testing.T) {
 	var total lagTally
-	judgeSeeds(t, quarterOf(300, 8), func(seed uint64) judgement { return judgeLag(seed, &total) })
+	judgeSeeds(t, quarterOf(300, 2), func(seed uint64) judgement { return judgeLag(seed, &total) })
 	t.Logf("%d warnings; %d waits of %s past the limit had none as possible markers, and %d after a start without state",
 		total.warnings.Load(), total.asMarkers.Load(), judges.Clock(latestLagWarning), total.afterStart.Load())
 }

@@ -21,7 +21,7 @@ import (
 func TestRandomAllClears(t *testing.T) {
 	var mu sync.Mutex
 	count := allClearCount{unsafeByPast: map[string]int{}, exceptions: map[string]int{}, remedies: map[string]int{}}
-	judgeSeeds(t, quarterOf(500, 6, 181, 190, 478), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(500, 2, 181, 190, 478), func(seed uint64) judgement {
 		run := newLoweringRun(seed, false)
 		isCleared, losses, err := playAllClear(run)
 		text := strings.Join(run.story.Out.Lines, "\n")

@@ -8,8 +8,8 @@ import (
 	"kafka-retention-exporter/test/helpers/tier"
 )
 
-// missingRule is the product without one rule or constant. The test caughtBy must fail on it, in its quick form. A seed may
-// follow its name.
+// missingRule is the product without one rule or constant. The test caughtBy must fail on it within its first seeds, or at the seed
+// that follows its name.
 type missingRule struct {
 	name     string
 	caughtBy string
@@ -70,8 +70,12 @@ func TestMutantsAreCaught(t *testing.T) {
 	tier.Full(t)
 	for _, rule := range missingRules {
 		t.Run(rule.name, func(t *testing.T) {
-			test, seed, _ := strings.Cut(rule.caughtBy, " SEED=")
-			out := mutant.Test(t, mutant.Apply(t, "../../..", []mutant.Edit{rule.edit}), "^"+test, "KRE_FULL=", "SEED="+seed)
+			test, seed, hasSeed := strings.Cut(rule.caughtBy, " SEED=")
+			count := "STORIES=16"
+			if hasSeed {
+				count = "STORIES=1"
+			}
+			out := mutant.Test(t, mutant.Apply(t, "../../..", []mutant.Edit{rule.edit}), "^"+test, "KRE_FULL=", "SEED="+seed, count)
 			_, failure, failed := strings.Cut(out, "    --- FAIL: ")
 			if !failed {
 				t.Fatalf("%s does not fail:\n%s", rule.caughtBy, out)

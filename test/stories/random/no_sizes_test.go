@@ -19,7 +19,7 @@ import (
 func TestPagesWithoutSizes(t *testing.T) {
 	traces := recordedTraffic(t)
 	var inTime, late atomic.Int64
-	judgeSeeds(t, quarterOf(300, 12), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 2), func(seed uint64) judgement {
 		script := newOvertakenScript(seed, traces)
 		with, story, err := playUntilLoss(script.text())
 		if err != nil || with.lostAt <= script.failsAt {
@@ -78,7 +78,7 @@ func (h *history) pagesFrom(at model.Millis) bool {
 // TestNoPageWithoutSizes follows groups that lose nothing for a week, without the sizes of the logs. None may page.
 func TestNoPageWithoutSizes(t *testing.T) {
 	traces := recordedTraffic(t)
-	judgeSeeds(t, quarterOf(300, 12), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 2), func(seed uint64) judgement {
 		script, kind := newSafeScript(seed, traces)
 		s := player.New()
 		billing := follow(s, "billing", 0)

@@ -27,7 +27,7 @@ const obeyedStories = 300
 // but the truth check still requires a complete backfill and no false all-clear. Some stories go on long past an expiry, or have an
 // exporter that is down at the loss. A third have a small cap on the loss records, and half defer lookups as on a large cluster.
 func TestOperatorWhoObeys(t *testing.T) {
-	judgeSeeds(t, quarterOf(obeyedStories, 12, 35, 67, 1003), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(obeyedStories, 2, 35, 67, 1003), func(seed uint64) judgement {
 		run, err := newObeyedRun(seed)
 		if err != nil {
 			return judgement{err: err}

@@ -16,7 +16,7 @@ import (
 //   - A group that stops pages at that threshold, or at half of the retention if that is less.
 //   - A job whose schedule is known does not page, although it uses more than half of the retention between two runs.
 func TestOwnThresholds(t *testing.T) {
-	judgeSeeds(t, quarterOf(60, 4), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(60, 2), func(seed uint64) judgement {
 		script := newOwnThresholdsScript(seed)
 		s := player.New()
 		billing, steady := follow(s, "billing", 0), follow(s, "steady", 0)

@@ -25,7 +25,7 @@ import (
 func TestUnseenPast(t *testing.T) {
 	var mu sync.Mutex
 	leads := map[past][]float64{} // Each lead is a multiple of the page threshold.
-	judgeSeeds(t, quarterOf(240, 12), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(240, 2), func(seed uint64) judgement {
 		script := newPastScript(seed)
 		s := player.New()
 		billing, steady := follow(s, "billing", 0), follow(s, "steady", 0)
@@ -79,7 +79,7 @@ func (s *pastScript) checkPage(billing *history) error {
 // TestUnseenPastUnderProtect plays the same stories with a policy. The group must lose nothing within
 // retention.ms and half of max_duration from its failure.
 func TestUnseenPastUnderProtect(t *testing.T) {
-	judgeSeeds(t, quarterOf(240, 6), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(240, 2), func(seed uint64) judgement {
 		script := newPastScript(seed)
 		maxDuration := script.duration(script.retention/4, min(script.retention, 3*sim.Day))
 		script.describe("policy [{topic: orders, group: billing, max_retention_ms: 21d, max_duration: %s}]", judges.Clock(maxDuration))

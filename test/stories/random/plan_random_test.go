@@ -57,7 +57,7 @@ func (s *planScript) plan(story *player.Story, rate float64) answers.TopicNeed {
 
 // TestPlansOfDailyTraffic requires that a plan is at most a fifth below the size that the log then reaches.
 func TestPlansOfDailyTraffic(t *testing.T) {
-	judgeSeeds(t, quarterOf(200, 6), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(200, 2), func(seed uint64) judgement {
 		script, s := newPlanScript(seed, 1), player.New()
 		var planned, reached model.Bytes
 		s.After(script.askedAt-s.Elapsed(), func() { planned = model.Bytes(script.plan(s, 0).OnDisk) })
@@ -79,7 +79,7 @@ func TestPlansOfDailyTraffic(t *testing.T) {
 
 // TestPlansOfWeeklyTraffic requires that a quiet weekend takes no plan below the one for the mean rate.
 func TestPlansOfWeeklyTraffic(t *testing.T) {
-	judgeSeeds(t, quarterOf(200, 4), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(200, 2), func(seed uint64) judgement {
 		script, s := newPlanScript(seed, float64(seed%4)/10), player.New()
 		script.end = script.askedAt
 		_, err := s.Play(script.text())

@@ -30,7 +30,7 @@ import (
 func TestQuietTopics(t *testing.T) {
 	var mu sync.Mutex
 	var needless alertCount
-	judgeSeeds(t, quarterOf(400, 12), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(400, 2), func(seed uint64) judgement {
 		run := &quietRun{quietScript: newQuietScript(seed)}
 		story, err := run.play()
 		mu.Lock()

@@ -15,7 +15,7 @@ import (
 // TestHealthyReplays requires that a group which reads a topic from its start, and misses nothing, gets no page by the age of
 // the records. It may commit rarely, and start long after its reset. It may page if the estimated deletion is near.
 func TestHealthyReplays(t *testing.T) {
-	judgeSeeds(t, quarterOf(120, 6, 5007), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(120, 2, 5007), func(seed uint64) judgement {
 		script, kind := newReplayScript(seed)
 		s := player.New()
 		s.Out.Judge.HasUnseenPast = true

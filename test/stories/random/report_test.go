@@ -23,7 +23,7 @@ const deadAfter = 3 * sim.Day
 // TestReportsOfTheCompany gives each application of the ordinary company its own owner, and keeps the exporter's state.
 // Each team's report on the fortnight is compared with what its groups did.
 func TestReportsOfTheCompany(t *testing.T) {
-	judgeSeeds(t, quarterOf(300, 12, 157, 188, 220, 226, 233), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 2, 157, 188, 220, 226, 233), func(seed uint64) judgement {
 		script := newCompanyScript(seed)
 		script.describe(`overrides [{group: 'app1.*', owner: app1}, {group: 'app2.*', owner: app2}, {group: 'app3.*', owner: app3}, {group: '.*', owner: my-}]`)
 		script.commands = slices.DeleteFunc(script.commands, func(c timedCommand) bool { return strings.HasPrefix(c.text, "exporter ") })

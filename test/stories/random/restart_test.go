@@ -22,7 +22,7 @@ const longestRelearning = 25 * sim.Minute
 //
 // The first two do not cover an expiry that the last record that the group has read cannot date.
 func TestRandomRestarts(t *testing.T) {
-	judgeSeeds(t, quarterOf(300, 16, 1013), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 2, 1013), func(seed uint64) judgement {
 		run := &restartRun{restartScript: newRestartScript(seed)}
 		story, err := run.play()
 		if err == nil {

@@ -29,7 +29,7 @@ import (
 func TestRandomRetentions(t *testing.T) {
 	var mu sync.Mutex
 	var count usefulness
-	judgeSeeds(t, quarterOf(200, 6), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(200, 2), func(seed uint64) judgement {
 		run := &retentionRun{retentionScript: newRetentionScript(seed), seed: seed}
 		err := run.ask()
 		if err == nil {

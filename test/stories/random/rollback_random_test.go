@@ -21,7 +21,7 @@ import (
 // of the stories have only groups that keep up, and nine in ten of those must have all their topics restored.
 func TestRandomRollbacks(t *testing.T) {
 	var calm, restored atomic.Int64
-	judgeSeeds(t, seeds{quick: 6, long: 200, all: 200}, func(seed uint64) judgement {
+	judgeSeeds(t, seeds{quick: 2, long: 200, all: 200}, func(seed uint64) judgement {
 		script := newRollbackScript(seed)
 		j, restoredAll := judgeRollback(script)
 		if script.keepsUp {

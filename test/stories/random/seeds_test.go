@@ -79,7 +79,7 @@ type judgement struct {
 	err     error
 }
 
-// judgeSeeds judges the chosen random stories. Of the fixed ones, five in six must fall under a promise, so that exceptions
+// judgeSeeds judges the chosen random stories. In the long form, five in six must fall under a promise, so that exceptions
 // cannot hide a fault.
 func judgeSeeds(t *testing.T, s seeds, judge func(seed uint64) judgement) {
 	tier.Run(t)
@@ -103,7 +103,8 @@ func judgeSeeds(t *testing.T, s seeds, judge func(seed uint64) judgement) {
 	uncovered := judged[""]
 	delete(judged, "")
 	t.Logf("of %d stories, these were judged: %v", len(chosen), judged)
-	if playsFixedSeeds() && 6*uncovered > len(chosen) {
+	judgesTooFew := playsLongForm() && 6*uncovered > len(chosen)
+	if judgesNone := playsFixedSeeds() && uncovered == len(chosen); judgesNone || judgesTooFew {
 		t.Errorf("%d of %d stories fall under no promise", uncovered, len(chosen))
 	}
 }

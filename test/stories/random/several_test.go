@@ -25,7 +25,7 @@ import (
 // the inhibit rules of 0.14.0 and under the present ones.
 func TestGroupPagesWheneverItsTopicsWould(t *testing.T) {
 	var compared, withoutMessage atomic.Int64
-	judgeSeeds(t, seeds{quick: 3, long: 200, all: 200}, func(seed uint64) judgement {
+	judgeSeeds(t, seeds{quick: 2, long: 200, all: 200}, func(seed uint64) judgement {
 		s := newSeveralScript(seed)
 		text, scraped, err := s.play()
 		if err != nil {

@@ -20,7 +20,7 @@ import (
 //   - A group that stops pages 25 minutes before its loss, or the retention less 12 minutes if that is less.
 //   - No group pages that is deployed for six minutes, or that runs four times within the retention.
 func TestShortRetentions(t *testing.T) {
-	judgeSeeds(t, quarterOf(100, 24), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(100, 6), func(seed uint64) judgement {
 		script := newShortScript(seed)
 		s := player.New()
 		// Just after such a consumer stops, its message has the mean rate of less than a poll interval, which the truth check lacks.

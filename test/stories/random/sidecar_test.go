@@ -14,7 +14,7 @@ import (
 // TestSidecarPages stops a group beside a sidecar, on retentions of an hour or more. In half of the stories, the producer ends too.
 // The page must come at its threshold before the loss, and at most ten minutes earlier.
 func TestSidecarPages(t *testing.T) {
-	judgeSeeds(t, quarterOf(60, 4), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(60, 2), func(seed uint64) judgement {
 		script, retention, kind := newSidecarScript(seed)
 		s := player.New()
 		billing := follow(s, "billing", 0)

@@ -40,7 +40,7 @@ func recordedTraffic(t *testing.T) []backtest.Trace {
 //   - A burst that takes under 30 % of the room that a group had left does not page, unless the usual rates would.
 func TestRandomSurges(t *testing.T) {
 	traces := recordedTraffic(t)
-	judgeSeeds(t, quarterOf(900, 80, 5010), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(900, 16, 5010), func(seed uint64) judgement {
 		run := &surgeRun{surgeScript: newSurgeScript(seed, traces)}
 		story, err := run.play()
 		logFirstPage(t, seed, "billing", run.history)

@@ -24,7 +24,7 @@ import (
 
 // TestRequiredTwins requires that "required: true" never lowers the highest severity of a group.
 func TestRequiredTwins(t *testing.T) {
-	judgeSeeds(t, quarterOf(200, 6, 81, 128), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(200, 2, 81, 128), func(seed uint64) judgement {
 		family, text, err := drawStoryForTwins(seed)
 		if err != nil {
 			return judgement{family, text, err}
@@ -86,7 +86,7 @@ func drawStoryForTwins(seed uint64) (family, text string, err error) {
 // TestCommitTwins requires that records which a poll saw arrive page no later on a partition without a commit than on one with
 // a commit. In one of the twins, the group commits on all partitions just before it fails.
 func TestCommitTwins(t *testing.T) {
-	judgeSeeds(t, quarterOf(200, 6), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(200, 2), func(seed uint64) judgement {
 		family, group, text := drawStoryWithoutCommits(seed)
 		failure := regexp.MustCompile(`(?m)^(\S+) (stop ` + group + `|read ` + group + ` 0)$`).FindStringSubmatchIndex(text)
 		failsAt := text[failure[2]:failure[3]]

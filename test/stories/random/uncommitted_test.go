@@ -20,7 +20,7 @@ import (
 // TestQuietPartitions lets records arrive on partitions where no group has committed. The truth check requires all that the
 // groups miss on their accounts. The running group gets no alert or range, and only a required one pages for a range in doubt.
 func TestQuietPartitions(t *testing.T) {
-	judgeSeeds(t, quarterOf(300, 12, 136, 263, 282), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 2, 136, 263, 282), func(seed uint64) judgement {
 		s := player.New()
 		s.Exporter.FiguresUnchecked = true // The check of a count knows no skip that is only listed, or has no commit yet.
 		s.Exporter.Polled = append(s.Exporter.Polled, func(r *engine.Result) {
@@ -82,7 +82,7 @@ func hasCountedSkip(r *engine.Result, group string) bool {
 // then gets no alert about a range in doubt, and the alerts about an expiry stay as they are. For the other groups the override
 // is wrong, and the truth check still requires what they miss on their accounts.
 func TestOverrideForEarliest(t *testing.T) {
-	judgeSeeds(t, quarterOf(120, 6, 7015), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(120, 2, 7015), func(seed uint64) judgement {
 		plain, stated := playForSkipsAndExpiries(seed, ""), playForSkipsAndExpiries(seed, "{group: '.*', auto_offset_reset: earliest}")
 		err := errors.Join(plain.err, stated.err)
 		if len(stated.doubted) > 0 {

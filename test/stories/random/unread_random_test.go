@@ -27,7 +27,7 @@ import (
 //   - No check that exits with 0 is followed by the group's first loss within its horizon, unless that may be of markers.
 //   - Every missed record is listed, as in all stories.
 func TestRandomUnreadRecords(t *testing.T) {
-	judgeSeeds(t, quarterOf(500, 6), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(500, 2), func(seed uint64) judgement {
 		r := newLoweringRun(seed, true)
 		r.story.Exporter.FiguresUnchecked = true // The other tests check them.
 		promise, err := "", r.playPast()

@@ -2,8 +2,7 @@
 // their commands with Kafka's tools. Each has its own exporter, a Prometheus with the rules, and an Alertmanager
 // with the example configuration. Records are backdated. The tests log every notification.
 //
-//	test/full incident  # TestIncidents*, of which only the one with the defaults has no shortened waits: about 10 minutes
-//	test/full sidecar   # TestEveryDeployment, in which five deployments share three brokers: about 13 minutes
+//	test/full verdict   # TestIncidents*, of which only one has no shortened waits, and TestEveryDeployment: about 25 minutes
 //	test/full day       # TestFirstDay*, with every timing at its default: about 45 minutes
 //
 // Each scene of TestFirstDay, ordinary, surge, restart, move and peek, can run alone:

@@ -23,7 +23,7 @@ func readInputs(t *testing.T) {
 }
 
 func TestVectorsCatchEveryMutant(t *testing.T) {
-	tier.Run(t)
+	tier.Full(t)
 	readInputs(t)
 	for _, m := range mistakes.All() {
 		t.Run(m.Rule+": "+m.Name, func(t *testing.T) {
@@ -41,7 +41,7 @@ func TestVectorsCatchEveryMutant(t *testing.T) {
 
 // This is the control: without it, a replay that always fails would catch every mutant.
 func TestEquivalentMutantIsNotCaught(t *testing.T) {
-	tier.Run(t)
+	tier.Full(t)
 	outcome, err := mistakes.Plant(t.Context(), root, mistakes.Mistake{
 		Name: "equivalent condition", File: "model/retention.go", Old: "if limit < 0 {\n\t\treturn stop\n\t}\n\tafter", New: "if limit <= -1 {\n\t\treturn stop\n\t}\n\tafter",
 	})
@@ -54,7 +54,7 @@ func TestEquivalentMutantIsNotCaught(t *testing.T) {
 }
 
 func TestPanickingMutantIsCaught(t *testing.T) {
-	tier.Run(t)
+	tier.Full(t)
 	outcome, err := mistakes.Plant(t.Context(), root, mistakes.Mistake{
 		Name: "panics", File: "model/retention.go", Old: "verdict.Deleted = deleted\n", New: "panic(deleted)\n",
 	})
