@@ -25,6 +25,8 @@ type Group struct {
 	Group string `json:"consumergroup"`
 	// LagMs is the age of its oldest unread record. It is null if that is unknown.
 	LagMs answers.Number `json:"lag_ms"`
+	// LagIsLowerBound is true if the age is unknown on some partition, so that the true lag may be larger.
+	LagIsLowerBound bool `json:"lag_is_lower_bound,omitempty"`
 	// LagMarginMs is by how much the true age may differ, if the record arrived while the exporter was not polling.
 	LagMarginMs int64 `json:"lag_margin_ms,omitempty"`
 	// BehindSince is about when it last kept up. It is absent unless the group is behind.
@@ -113,7 +115,10 @@ func (m *maker) group(rows []view.TopicRow, fits map[model.ReaderKey]*advice.Rea
 	}
 	if age, isKnown := lag.BehindBy().Get(); isKnown {
 		g.LagMs.Maybe, g.keepsUp = model.Known(int64(age)), age <= threshold.NoisePolls*m.Interval && !lag.Partial
-		g.LagMarginMs = int64(lag.Margin)
+		g.LagIsLowerBound = lag.Partial
+		if !lag.Partial {
+			g.LagMarginMs = int64(lag.Margin)
+		}
 	}
 	g.SurvivesMs = answers.LimitedTime(model.MaybeOf(g.survives, !g.isPartial))
 	return g

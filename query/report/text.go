@@ -175,6 +175,9 @@ func (r *Report) incidentLine(in Incident) Line {
 
 func (g Group) line() Line {
 	lag := duration(g.LagMs.Or(0))
+	if g.LagIsLowerBound {
+		lag = "at least " + lag
+	}
 	if g.LagMarginMs > 0 {
 		lag += " ± " + duration(g.LagMarginMs)
 	}

@@ -102,6 +102,13 @@ func TestLagIsPartialIfNoPollSawThePartitionAppear(t *testing.T) {
 	})
 }
 
+func TestTheReportSaysThatAPartialLagIsALowerBound(t *testing.T) {
+	transcript, err := player.New().Play("topic orders\ngroup app orders\n0s topic orders partitions=2\n1h exporter start\n2h report\n2h end\n")
+	if err != nil || !strings.Contains(transcript, " is at least 59m behind") {
+		t.Errorf("%v:\n%s", err, transcript)
+	}
+}
+
 func TestResetOrAddedPartitionIsNoPeakInARate(t *testing.T) {
 	const text = "topic orders; group app orders; 0s read app 2; 1h replay app; 1h1m read app 2; 2h shift app 100000; 2h1m read app 2; " +
 		"3h topic orders partitions=2; 3h5m notice app; 4h end"
