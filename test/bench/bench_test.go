@@ -209,7 +209,7 @@ func TestRuleTimeExcludesPauses(t *testing.T) {
 func TestTrafficCountsLookupsApart(t *testing.T) {
 	var got traffic
 	for version, timestamp := range map[int16]int64{4: 0, 5: time.Now().UnixMilli(), 7: 1e12, 8: -1} {
-		request := listOffsets([]kadm.TopicDetail{{Topic: "a"}}, timestamp)
+		request := listOffsets([]kadm.TopicDetail{{Topic: "a"}}, 10, timestamp)
 		request.SetVersion(version)
 		one, err := trafficOf(kmsg.NewRequestFormatter(kmsg.FormatterClientID("test")).AppendRequest(nil, request, 1)[4:])
 		must(t, err)

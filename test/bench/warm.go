@@ -29,13 +29,14 @@ func warmUp(ctx context.Context, l *load, timestamps []time.Time) error {
 		})
 		logDirs.Topics = append(logDirs.Topics, kmsg.DescribeLogDirsRequestTopic{Topic: t.Topic, Partitions: t.Partitions.Numbers()})
 	}
+	each := l.size.PartitionsPerTopic
 	const latest, earliest = -1, -2
 	for round := range warmupRounds {
 		// Lookups also cover times before the first record and after the last.
 		at := []int64{0, time.Now().UnixMilli(), timestamps[round*len(timestamps)/warmupRounds].UnixMilli()}[min(round%5, 2)]
 		for _, request := range []kmsg.Request{
 			kmsg.NewPtrMetadataRequest(), kmsg.NewPtrListGroupsRequest(), offsets, groups, configs, logDirs,
-			listOffsets(l.topics, latest), listOffsets(l.topics, earliest), listOffsets(l.topics, at),
+			listOffsets(l.topics, each, latest), listOffsets(l.topics, each, earliest), listOffsets(l.topics, each, at),
 		} {
 			if _, err := l.leader.Request(ctx, request); err != nil {
 				return fmt.Errorf("warm up %s: %w", kmsg.NameForKey(request.Key()), err)
@@ -45,8 +46,8 @@ func warmUp(ctx context.Context, l *load, timestamps []time.Time) error {
 	return nil
 }
 
-func listOffsets(topics []kadm.TopicDetail, timestamp int64) *kmsg.ListOffsetsRequest {
-	partitions := make([]kmsg.ListOffsetsRequestTopicPartition, len(topics[0].Partitions))
+func listOffsets(topics []kadm.TopicDetail, partitionsPerTopic int, timestamp int64) *kmsg.ListOffsetsRequest {
+	partitions := make([]kmsg.ListOffsetsRequestTopicPartition, partitionsPerTopic)
 	for i := range partitions {
 		partitions[i].Partition, partitions[i].Timestamp = int32(i), timestamp
 	}

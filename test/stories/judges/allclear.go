@@ -72,7 +72,7 @@ func (p *WatchedPair) check(r *engine.Result, v *verdict.Verdict) error {
 }
 
 // checkWarning requires that the warning of a counted skip stays while the group can still read what it has missed.
-func (p *WatchedPair) checkWarning(g missedRange, v *verdict.Verdict) error {
+func (p *WatchedPair) checkWarning(g MissedRange, v *verdict.Verdict) error {
 	offset, isReadable := g.firstReadable()
 	i := slices.IndexFunc(g.accounts, func(a losses.Account) bool { return a.Readable.From <= offset && offset < a.Readable.To })
 	if !isReadable || i < 0 || v == nil || !p.sight.isNeeded {
@@ -91,7 +91,7 @@ func (p *WatchedPair) checkWarning(g missedRange, v *verdict.Verdict) error {
 }
 
 // checkListed requires that some part of the gap is on an account.
-func (g missedRange) checkListed() error {
+func (g MissedRange) checkListed() error {
 	if !listsPartOf(g.accounts, g.From, g.To) {
 		return errors.New("none of them is listed")
 	}
@@ -99,7 +99,7 @@ func (g missedRange) checkListed() error {
 }
 
 // checkBackfill requires that the ranges to backfill cover the deleted part of the gap, and that their timestamps enclose them.
-func (g missedRange) checkBackfill() error {
+func (g MissedRange) checkBackfill() error {
 	end := min(g.To-mayBeMarkers, g.partition.Log.Start())
 	for next := g.From + mayBeMarkers; next < end; {
 		i := slices.IndexFunc(g.accounts, func(a losses.Account) bool { return a.Gone.From <= next && next < a.Gone.To })
@@ -118,7 +118,7 @@ func (g missedRange) checkBackfill() error {
 }
 
 // firstReadable returns the first offset of the gap that is still in the log, if there are more than may be markers.
-func (g missedRange) firstReadable() (offset model.Offset, found bool) {
+func (g MissedRange) firstReadable() (offset model.Offset, found bool) {
 	offset = max(g.From, g.partition.Log.Start()) + mayBeMarkers
 	isBackfilled := func(a losses.Account) bool { return a.Gone.From <= offset && g.To <= a.Gone.To }
 	return offset, offset < g.To && !slices.ContainsFunc(g.accounts, isBackfilled)
@@ -126,7 +126,7 @@ func (g missedRange) firstReadable() (offset model.Offset, found bool) {
 
 // checkReadable requires that a backfill is said to grow while a part of the gap is in the log, and that the group is not
 // said to be rewound to that part.
-func (g missedRange) checkReadable() error {
+func (g MissedRange) checkReadable() error {
 	offset, found := g.firstReadable()
 	willGrow := func(a losses.Account) bool {
 		return a.Growing && a.Readable.From <= offset && (a.ReadAgain.Len() == 0 || g.To <= a.ReadAgain.From)
@@ -138,7 +138,7 @@ func (g missedRange) checkReadable() error {
 }
 
 // checkRollback requires that no rollback is called safe while a needed group can still read what it has missed.
-func (p *WatchedPair) checkRollback(g missedRange, r *engine.Result) error {
+func (p *WatchedPair) checkRollback(g MissedRange, r *engine.Result) error {
 	if _, found := g.firstReadable(); !found || !p.sight.isNeeded {
 		return nil
 	}

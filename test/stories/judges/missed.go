@@ -13,19 +13,19 @@ import (
 // timeToRecord is how long the exporter may take to judge a deletion, or a jump that a commit shows.
 const timeToRecord = 11 * sim.Minute
 
-// missedRange is a range of offsets that a consumer has not read.
-type missedRange struct {
+// MissedRange is a range of offsets that a consumer has not read.
+type MissedRange struct {
 	sim.Gap
 	partition *sim.Partition
 	accounts  []losses.Account // These are of all losses of the group on the partition.
 }
 
 // Missed returns the ranges that must be on the account by now.
-func (p *WatchedPair) Missed(accounts []losses.Account) (ranges []missedRange) {
+func (p *WatchedPair) Missed(accounts []losses.Account) (ranges []MissedRange) {
 	c, now := p.consumer, p.cluster.Now
 	add := func(gap sim.Gap, before sight) {
 		if gap = p.knowablePart(gap); gap.From < gap.To && p.mustBeListed(gap, before, accounts) {
-			ranges = append(ranges, missedRange{gap, p.partition, accounts})
+			ranges = append(ranges, MissedRange{gap, p.partition, accounts})
 		}
 	}
 	for _, gap := range c.Gaps(p.number) {

@@ -15,8 +15,8 @@ import (
 
 // needs is what a story has said about its consumers.
 type needs struct {
-	cluster          *sim.Cluster
-	Retired, Deleted map[*sim.Consumer]bool
+	cluster                 *sim.Cluster
+	RetiredByStory, Deleted map[*sim.Consumer]bool
 	// entries are those of the overrides that set required, in their order.
 	entries []requiredEntry
 	// Policy is that of the running protect, or nil.
@@ -29,10 +29,10 @@ type requiredEntry struct {
 }
 
 func newNeeds(c *sim.Cluster) *needs {
-	return &needs{cluster: c, Retired: map[*sim.Consumer]bool{}, Deleted: map[*sim.Consumer]bool{}}
+	return &needs{cluster: c, RetiredByStory: map[*sim.Consumer]bool{}, Deleted: map[*sim.Consumer]bool{}}
 }
 
-func (n *needs) IsNeeded(c *sim.Consumer) bool { return !n.Retired[c] && !n.isReleased(c) }
+func (n *needs) IsNeeded(c *sim.Consumer) bool { return !n.RetiredByStory[c] && !n.isReleased(c) }
 
 // isReleased reports whether the exporter can know that a consumer needs nothing, from the overrides or from Kafka.
 func (n *needs) isReleased(c *sim.Consumer) bool {
@@ -47,8 +47,8 @@ func (n *needs) isReleased(c *sim.Consumer) bool {
 // toolName matches the group IDs that Kafka's tools and ksqlDB's transient queries generate.
 var toolName = regexp.MustCompile(`^((console|perf)-(consumer-\d+|share-consumer)|test-group-\d{13}|_confluent-ksql-.*transient_.*)$`)
 
-// IsRequired reports whether the operator has said that a consumer must read.
-func (n *needs) IsRequired(c *sim.Consumer) bool {
+// IsDeclaredRequired reports whether the operator has said that a consumer must read.
+func (n *needs) IsDeclaredRequired(c *sim.Consumer) bool {
 	required, _ := n.operatorSays(c)
 	return required
 }

@@ -50,7 +50,7 @@ func (t *TruthCheck) CheckPages(r *engine.Result) {
 		}
 		p, pages := t.pages[c], v.Severity == alertconfig.Critical
 		// A group for which protect has raised a retention is owed a page too, even if only a pattern covers it.
-		isRequired := t.Needs.IsRequired(c) || r.Protection.Protects(c.Group, v.Topic) && !t.Needs.isReleased(c)
+		isRequired := t.Needs.IsDeclaredRequired(c) || r.Protection.Protects(c.Group, v.Topic) && !t.Needs.isReleased(c)
 		p.isOwed = isRequired && !pages && !says(verdict.NoPageByOverrides) && !says(verdict.NoPageByPolicy)
 		// An expiry has done no harm if the consumer has started before any poll saw it, and has skipped nothing.
 		hasResumedUnharmed := c.Running && c.Speed > 0 && c.Missed == p.missed && !c.IsOutOfRange()

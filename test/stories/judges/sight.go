@@ -136,7 +136,7 @@ func (t *TruthCheck) noteSight(p *WatchedPair, isFirstPoll, hasAlert bool) {
 	p.wasWatched = !isFirstPoll && s.offsetSeenAt == now.Add(-t.cluster.Poll)
 	t.noteAbsence(p)
 	s.at, s.hasAlert = now, hasAlert
-	s.isNeeded, s.isRequired, s.isHidden = t.Needs.IsNeeded(c), t.Needs.IsRequired(c), slices.Contains(t.Hidden, c.Group)
+	s.isNeeded, s.isRequired, s.isHidden = t.Needs.IsNeeded(c), t.Needs.IsDeclaredRequired(c), slices.Contains(t.Hidden, c.Group)
 	s.isInvalid = p.wasWatched && c.CommittedOffset(p.number) > c.Offsets[p.number] && !c.Checkpoints
 	end := p.partition.Log.End()
 	s.isRunning, s.lag, s.readPerCommit = c.Running, end-c.Offsets[p.number], 0

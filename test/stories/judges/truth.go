@@ -365,6 +365,7 @@ func (t *TruthCheck) ForgetForecasts() {
 // event is something that a time left can be about.
 type event int
 
+// These are the events that a deadline can be about.
 const (
 	UnreadLost     event = iota // Unread records are deleted.
 	UnreadExpiry                // A committed offset with unread records expires.

@@ -204,15 +204,17 @@ func onConsumers(run func(s *Story, c *sim.Consumer, args []string) error) func(
 // IsNeeded reports whether a consumer needs its records now. Each does, unless the story says otherwise.
 func (s *Story) IsNeeded(c *sim.Consumer) bool { return s.Out.Judge.Needs.IsNeeded(c) }
 
-// IsRequired reports whether the story's overrides or policy say that a consumer must read.
-func (s *Story) IsRequired(c *sim.Consumer) bool { return s.Out.Judge.Needs.IsRequired(c) }
+// IsDeclaredRequired reports whether the story's overrides or policy say that a consumer must read.
+func (s *Story) IsDeclaredRequired(c *sim.Consumer) bool {
+	return s.Out.Judge.Needs.IsDeclaredRequired(c)
+}
 
 // retire tells the judge that a group needs no more records. It changes nothing in the cluster.
 func (s *Story) retire(args []string) error {
 	err := fmt.Errorf("there is no consumer %q", args[0])
 	for _, c := range s.Consumers {
 		if args[0] == c.Group || args[0] == c.Group+"/"+c.Topic.Name {
-			s.Out.Judge.Needs.Retired[c], err = true, nil
+			s.Out.Judge.Needs.RetiredByStory[c], err = true, nil
 		}
 	}
 	return err

@@ -34,13 +34,13 @@ kafka-consumer-groups.sh() { record kafka-consumer-groups.sh "$@"; }
 kafka-retention-exporter() { record kafka-retention-exporter "$@"; }
 `
 
-// call is a program's name and its arguments.
-type call []string
+// Call is a program's name and its arguments.
+type Call []string
 
-func (c call) Has(option string) bool { return slices.Contains(c, option) }
+func (c Call) Has(option string) bool { return slices.Contains(c, option) }
 
 // values returns the argument after each use of an option.
-func (c call) values(option string) (values []string) {
+func (c Call) values(option string) (values []string) {
 	for i := 1; i < len(c); i++ {
 		if c[i-1] == option {
 			values = append(values, c[i])
@@ -49,10 +49,10 @@ func (c call) values(option string) (values []string) {
 	return values
 }
 
-func (c call) value(option string) string { return strings.Join(c.values(option), ",") }
+func (c Call) value(option string) string { return strings.Join(c.values(option), ",") }
 
 // Paste runs commands in bash, in a folder, and returns the calls that they make.
-func Paste(commands, folder string) (calls []call, _ error) {
+func Paste(commands, folder string) (calls []Call, _ error) {
 	var complaints bytes.Buffer
 	bash := exec.Command("bash", "-s")
 	bash.Dir, bash.Stdin, bash.Stderr = folder, strings.NewReader(shellTools+commands+"\n"), &complaints
@@ -67,7 +67,7 @@ func Paste(commands, folder string) (calls []call, _ error) {
 }
 
 // AlterConfigs does what kafka-configs.sh --alter does.
-func (s *Story) AlterConfigs(c call) {
+func (s *Story) AlterConfigs(c Call) {
 	for entry := range strings.SplitSeq(c.value("--add-config"), ",") {
 		key, value, _ := strings.Cut(entry, "=")
 		s.Set(s.Topic(c.value("--entity-name")), topicconfig.Key(key), sim.Override(int64(judges.Number(value))))
@@ -75,7 +75,7 @@ func (s *Story) AlterConfigs(c call) {
 }
 
 // LowersLimit reports whether a call of kafka-configs.sh would lower a limit.
-func (s *Story) LowersLimit(c call) bool {
+func (s *Story) LowersLimit(c Call) bool {
 	config := s.Topic(c.value("--entity-name")).Config()
 	for entry := range strings.SplitSeq(c.value("--add-config"), ",") {
 		key, value, _ := strings.Cut(entry, "=")
@@ -93,7 +93,7 @@ var (
 )
 
 // ResetOffsets does what kafka-consumer-groups.sh --reset-offsets does. It takes an offset outside the log for its nearer end.
-func (s *Story) ResetOffsets(c call) error {
+func (s *Story) ResetOffsets(c Call) error {
 	group := c.value("--group")
 	if s.HasMembers(group) {
 		return errGroupIsActive
@@ -113,7 +113,7 @@ func (s *Story) ResetOffsets(c call) error {
 }
 
 // ResetTargets returns the offsets that a call of kafka-consumer-groups.sh asks for.
-func (s *Story) ResetTargets(c call) (map[model.PartitionKey]model.Offset, error) {
+func (s *Story) ResetTargets(c Call) (map[model.PartitionKey]model.Offset, error) {
 	targets := map[model.PartitionKey]model.Offset{}
 	for row := range strings.FieldsSeq(c.value("--from-file")) {
 		columns := strings.Split(row, ",")
@@ -138,7 +138,7 @@ func (s *Story) ResetTargets(c call) (map[model.PartitionKey]model.Offset, error
 }
 
 // names reports whether an option --topic covers a partition.
-func (c call) names(key model.PartitionKey) bool {
+func (c Call) names(key model.PartitionKey) bool {
 	return slices.ContainsFunc(c.values("--topic"), func(scope string) bool {
 		topic, partitions, isPart := strings.Cut(scope, ":")
 		return topic == key.Topic && (!isPart || slices.Contains(strings.Split(partitions, ","), strconv.Itoa(int(key.Partition))))

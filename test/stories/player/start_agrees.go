@@ -74,4 +74,5 @@ func ServedPlan(result *engine.Result, group string) (served DecodedPlan, _ erro
 	return served, err
 }
 
+// Latest returns the same plan at each call.
 func (p DecodedPlan) Latest(context.Context) (recovery.Answer, error) { return p.Answer(), nil }

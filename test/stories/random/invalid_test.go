@@ -21,10 +21,10 @@ func TestInvalidOffsets(t *testing.T) {
 		s.Exporter.Polled = append(s.Exporter.Polled, func(r *engine.Result) {
 			for _, v := range r.Verdicts {
 				c := s.Consumer(v.Group, v.Topic)
-				if c != nil && v.Severity == alertconfig.Critical && !s.IsRequired(c) && v.Group != "stopped" {
+				if c != nil && v.Severity == alertconfig.Critical && !s.IsDeclaredRequired(c) && v.Group != "stopped" {
 					s.Out.Fail(fmt.Errorf("at %s, %s pages", judges.Clock(s.Elapsed()), v.Group))
 				}
-				if c != nil && v.FreshLoss && !s.IsRequired(c) && c.PassedDeleted == 0 && !c.IsOutOfRange() {
+				if c != nil && v.FreshLoss && !s.IsDeclaredRequired(c) && c.PassedDeleted == 0 && !c.IsOutOfRange() {
 					s.Out.Fail(fmt.Errorf("at %s, %s pages for a range in doubt", judges.Clock(s.Elapsed()), v.Group))
 				}
 			}

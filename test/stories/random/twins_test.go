@@ -210,7 +210,7 @@ func (s *severities) note(played *player.Story, c *sim.Consumer, r *engine.Resul
 	if c.IsOutOfRange() {
 		s.deletedAt = min(s.deletedAt, now)
 	}
-	s.isRequired = s.isRequired || played.IsRequired(c)
+	s.isRequired = s.isRequired || played.IsDeclaredRequired(c)
 	s.wasVisitor = s.wasVisitor || !s.isRequired && played.Out.Judge.HasOnlyVisited(c)
 	for i, offset := range c.Offsets {
 		unread := c.Topic.Partitions[i].Log.End() - offset

@@ -57,7 +57,7 @@ func checkRunningGroupIsQuiet(s *player.Story, r *engine.Result) error {
 func checkNoPageForDoubt(s *player.Story, r *engine.Result) error {
 	for _, v := range r.Verdicts {
 		c := s.Consumer(v.Group, v.Topic)
-		if c == nil || !v.FreshLoss || s.IsRequired(c) {
+		if c == nil || !v.FreshLoss || s.IsDeclaredRequired(c) {
 			continue
 		}
 		missedDeleted := c.PassedDeleted > 0 || c.IsOutOfRange() || c.Missed > 0 && hasDeletedRange(r, v.Group)
