@@ -72,6 +72,16 @@ func TestOffsetWrittenLongAfterTheLastCommitIsNotTakenForAMarker(t *testing.T) {
 	s.wantStatus(forecast.StatusRemainder, nearness.Safe)
 }
 
+func TestUpTo16UnreadOffsetsMayBeMarkersAndMoreAreRecords(t *testing.T) {
+	for unread, want := range map[model.Offset]forecast.Status{16: forecast.StatusRemainder, 17: forecast.StatusStopped} {
+		s, _ := assignedLog(t, 1000-unread)
+		s.idleUntil(30 * minute)
+		if got := s.forecast("g").Status; got != want {
+			t.Errorf("with %d unread offsets, the status is %v, want %v", unread, got, want)
+		}
+	}
+}
+
 func TestBacklogAfterARemainderIsLostInFull(t *testing.T) {
 	s, _ := assignedLog(t, 998)
 	s.idleUntil(5 * minute)

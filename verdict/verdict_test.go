@@ -154,7 +154,7 @@ func TestVerdicts(t *testing.T) {
 		"tombstones with time to spare": {
 			arrange: func(c *cluster) {
 				f := c.lag(never())
-				f.Backlog.TombstonesExpire, f.Log.DeleteRetention = c.in(12*hour), model.Known(day)
+				f.Backlog.TombstonesExpire, f.Log.DeleteRetention = c.in(day/5+minute), model.Known(day)
 			}, want: "never",
 		},
 		"tombstones do not hide a loss": {

@@ -37,6 +37,7 @@ kafka-retention-exporter() { record kafka-retention-exporter "$@"; }
 // Call is a program's name and its arguments.
 type Call []string
 
+// Has reports whether an option is among the arguments.
 func (c Call) Has(option string) bool { return slices.Contains(c, option) }
 
 // values returns the argument after each use of an option.
