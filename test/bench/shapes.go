@@ -46,7 +46,14 @@ func compareShape(ctx context.Context, s scenario, name string, w workspace, r *
 		}
 		current.check(calm, checkReleasedSeries(release.lastScrape, current.lastScrape))
 		slots.load.startIncident()
-		err := slots.measure(ctx, incident, s.incidentPolls, hasForecasts)
+		// The groups have just moved back, so their rates are not known yet.
+		hasUsedHalf := func(c *contender) error {
+			if used := c.lastScrape.sum(usedRatio); used < float64(s.groupTopics())/2 {
+				return fmt.Errorf("the used ratios of %d groups and topics add up to only %.0f", s.groupTopics(), used)
+			}
+			return nil
+		}
+		err := slots.measure(ctx, incident, s.incidentPolls, hasUsedHalf)
 		return errors.Join(append(append(release.problems, current.problems...), err)...)
 	})
 }
