@@ -39,7 +39,7 @@ func TestEachKindOfDeadlineLeadsThePage(t *testing.T) {
 		},
 		"expiry": {
 			expiring, 42, []string{"critical", "until its committed offsets expire", "no members"},
-			[]string{"start its consumers"}, []string{"Start the consumers before"},
+			[]string{"Start its consumers"}, []string{"start the consumers before"},
 		},
 		"losing": {
 			shopWith(overtaken, "orders"), 14, []string{"critical records lost", "at any time retention may delete more unread records"},
