@@ -16,6 +16,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/fakebroker"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestHelpShowsAnExampleAndOnlyTheCommandsFlags(t *testing.T) {
@@ -87,6 +88,7 @@ func TestErrorsAreEscaped(t *testing.T) {
 }
 
 func TestCheckPrintsOneEscapedRowPerGroupAndTopic(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	const groups, partitions = 330, 2
 	c, err := fakebroker.Start(t.Context(), fakebroker.Options{})

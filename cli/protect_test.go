@@ -21,6 +21,7 @@ import (
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/test/helpers/fakebroker"
 	"kafka-retention-exporter/test/helpers/locked"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 const (
@@ -132,6 +133,7 @@ func TestReleaseSeesGroupsThatTheFiltersHide(t *testing.T) {
 }
 
 func TestStatusAndReleaseGoOnWithoutTheOverridesFile(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	const (
 		warning = "going on without the file, so it neither exempts nor requires a group"
@@ -166,6 +168,7 @@ func TestStatusAndReleaseGoOnWithoutTheOverridesFile(t *testing.T) {
 }
 
 func TestRelease(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	var cases sync.WaitGroup // they mostly wait, so -parallel need not limit them
 	defer cases.Wait()

@@ -7,9 +7,11 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestWhatIfOnTopicsThatDoNotExistYet(t *testing.T) {
+	tier.Run(t)
 	cluster := []string{"--kafka.brokers=" + startIdleCluster(t), "--topic.exclude=kept"}
 	address := freeAddress(t)
 	ctx, stop := context.WithCancel(t.Context())

@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/fakebroker"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // runCLI runs the program with an empty environment.
@@ -63,6 +64,7 @@ func startIdleCluster(t *testing.T) (address string) {
 }
 
 func TestQueriesAgainstACluster(t *testing.T) {
+	tier.Run(t)
 	brokers := "--kafka.brokers=" + startIdleCluster(t)
 	t.Run("whatif that loses", func(t *testing.T) {
 		t.Parallel()

@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/test/helpers/fakebroker"
 	"kafka-retention-exporter/test/helpers/kfaketest"
 	"kafka-retention-exporter/test/helpers/locked"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 const (
@@ -79,6 +80,7 @@ func TestNoStateDirectoryIsCreatedInALogDir(t *testing.T) {
 }
 
 func TestCommandsThatExitCreateNoState(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	home := t.TempDir()
 	file := filepath.Join(home, ".local/state/kafka-retention-exporter/state")

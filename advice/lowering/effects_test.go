@@ -31,7 +31,7 @@ var details = map[objection.Kind]string{
 	objection.HabitInDoubt:    "the [habits](../reference/commands.md#habits) of a group leave a doubt",
 	objection.RepeatedOutages: "two weekends",
 	objection.Unverified:      "a broker is not known to follow the retention rules of Apache Kafka",
-	objection.Settling:        "15 minutes have passed, or a tenth of the old `retention.ms` if that is less",
+	objection.Settling:        "15 minutes have passed, or a tenth of the old `retention.ms` if that is less, but at least five polls",
 }
 
 func TestManualTables(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/kfaketest"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 const (
@@ -25,6 +26,7 @@ const (
 // On a quiet cluster a plain poll sends four requests per broker, and the mean is at most 5.5,
 // regardless of the number of topics and groups. Stopped groups add one ListOffsets for log starts.
 func TestSteadyStateRequestBudget(t *testing.T) {
+	tier.Run(t)
 	for _, c := range []struct {
 		brokers  int
 		interval time.Duration

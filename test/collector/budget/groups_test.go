@@ -4,11 +4,13 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // A group costs lookups only as it moves, however many share its partition. At the producers' rate it moves by the
 // precision of a timestamp, a thousandth of the retention, in 20 polls.
 func TestLookupsPerGroupDoNotGrowWithTheirNumber(t *testing.T) {
+	tier.Run(t)
 	const polls = 400
 	for _, groups := range []int{3, 5, 25, 60} {
 		for _, moving := range []int{0, min(groups, 25)} {

@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/nearness"
 	"kafka-retention-exporter/test/helpers/reporttest"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 const (
@@ -87,6 +88,7 @@ func (c *scripted) incident(polls int) (lookups []int, verdicts []firstVerdict) 
 }
 
 func TestLargeIncidentCostsFewLookupsAndDelaysNoVerdict(t *testing.T) {
+	tier.Run(t)
 	for name, incident := range map[string]struct {
 		log   func(model.Offset) model.Instant
 		speed model.Millis

@@ -10,11 +10,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // Timestamp lookups send one request per broker and round, with at most 16 rounds in each of the
 // first five polls and 3 later. They stop once forecasts are precise enough.
 func TestTimestampLookupBudget(t *testing.T) {
+	tier.Run(t)
 	for _, brokers := range []int{1, 3} {
 		t.Run(fmt.Sprintf("%d brokers", brokers), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

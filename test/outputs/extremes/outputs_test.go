@@ -24,6 +24,7 @@ import (
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/invariants"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 const (
@@ -104,6 +105,7 @@ func (s served) sane(name string, v float64) bool {
 }
 
 func TestMetrics(t *testing.T) {
+	tier.Run(t)
 	for name, shape := range map[string]exporter.Shape{
 		"full": {}, "standard by topic": {Detail: exporter.Standard, Granularity: exporter.ByTopic}, "summary": {Detail: exporter.Summary},
 	} {
@@ -278,6 +280,7 @@ func TestFindings(t *testing.T) {
 }
 
 func TestAPIPagesAndCommands(t *testing.T) {
+	tier.Run(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := serve(t, newCluster(t), exporter.Config{})
 		s.checkForecasts()

@@ -28,6 +28,7 @@ const (
 )
 
 func TestRandomRuns(t *testing.T) {
+	tier.Run(t)
 	wanted := []string{
 		string(protect.AtRisk), string(protect.Recovered), string(protect.DefaultRaised), string(protect.MaxDuration),
 		string(protect.LowDiskSpace), string(protect.Released), takeovers, lateRaises, lossyRestores, comparedPages, overwrittenRisk, oldValueRisk,

@@ -278,8 +278,8 @@ func TestACommandAboutOneGroupOrTopicSearchesNoOtherTopic(t *testing.T) {
 	})
 	for line, want := range map[string]string{
 		"whatif --topic=topic-00000 --set=retention.ms=1h": "1 group would lose records",
-		"check --group=group-00000 --within=30d":           "Raise the retention to 21 days (about 1.1 GiB more disk)",
-		"recover group-00000":                              "The raises need about 5.6 GiB more disk",
+		"check --group=group-00000 --within=30d":           "Raise the retention to 21 days",
+		"recover group-00000":                              "Retention to raise: 5 topics",
 	} {
 		lookups.Store(0)
 		var out strings.Builder
