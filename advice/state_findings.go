@@ -173,7 +173,7 @@ func (t *topic) alignRetentionCommand(w clusterView) topicconfig.Command {
 	if configs := t.replicaConfigs(); !slices.ContainsFunc(configs, differs) || slices.ContainsFunc(configs, isSetOnTopic) {
 		return topicconfig.Remark("retention.ms needs no change: keep this leader until the groups have read those offsets, or until it has deleted them too")
 	}
-	return setLimits(t.name, t.Topic, limits, topicconfig.RetentionMs).Commented("gives all replicas the same retention; the gap closes as the leader's segments expire")
+	return t.setLimits(limits, topicconfig.RetentionMs).Commented("gives all replicas the same retention; the gap closes as the leader's segments expire")
 }
 
 // uncovered finds a topic on which no watched group has a committed offset, assignment or

@@ -38,13 +38,13 @@ func (t *topic) suggestedLimits(w clusterView) (l topicconfig.Limits, ok bool) {
 	return l, ok
 }
 
-// setLimits returns the command that sets some of a topic's limits.
-func setLimits(name string, t model.Topic, l topicconfig.Limits, keys ...topicconfig.Key) topicconfig.Command {
+// setLimits returns the command that sets some of the topic's limits.
+func (t *topic) setLimits(l topicconfig.Limits, keys ...topicconfig.Key) topicconfig.Command {
 	entries := make([]topicconfig.Entry, len(keys))
 	for i, key := range keys {
 		entries[i] = key.Entry(l.Get(key))
 	}
-	return topicconfig.SetLimits(name, t, entries...)
+	return topicconfig.SetLimits(t.name, t.Topic, entries...)
 }
 
 // setSuggested returns the command that sets some of the topic's limits to the suggested values.
@@ -69,8 +69,8 @@ func (t *topic) cureBySuggested(w clusterView, keys ...topicconfig.Key) Cure {
 	if changesLimits := present.After(raised) != present; changesLimits {
 		extra = disks.Budget{}.Topic(w.Snapshot, w.report, t.name, present).StatedExtra(raised)
 	}
-	name, topic := t.name, t.Topic
+	kept := topic{Topic: t.Topic, name: t.name} // The review reuses the partitions of t.
 	return func() []topicconfig.Command {
-		return []topicconfig.Command{setLimits(name, topic, limits, keys...).Commented("keeps " + raised.Words(extra))}
+		return []topicconfig.Command{kept.setLimits(limits, keys...).Commented("keeps " + raised.Words(extra))}
 	}
 }

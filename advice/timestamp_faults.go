@@ -24,7 +24,7 @@ func nearEpoch(t *topic, w clusterView) (Finding, bool) {
 		if p.settings.TimestampType != model.LogAppendTime {
 			fixes = append(fixes, useAppendTime(t.name).Commented("for new records; or correct the producer's timestamps"))
 		}
-		fixes = append(fixes, setLimits(t.name, t.Topic, topicconfig.Limits{Age: topicconfig.Unlimited}, topicconfig.RetentionMs).
+		fixes = append(fixes, t.setLimits(topicconfig.Limits{Age: topicconfig.Unlimited}, topicconfig.RetentionMs).
 			Commented("keeps the existing records; once they are consumed, undo it with "+undo))
 		return Finding{
 			Kind:        OldTimestamps,

@@ -248,7 +248,7 @@ func activeExceedsCap(t *topic, w clusterView) (Finding, bool) {
 		switch segment := max(limit/4, minSegmentSize); {
 		case limit < minSegmentSize: // no segment size is small enough
 			limits, _ := t.suggestedLimits(w)
-			cure = setLimits(t.name, t.Topic, limits.Longest(topicconfig.Limits{Size: 2 * grows}), topicconfig.RetentionBytes)
+			cure = t.setLimits(limits.Longest(topicconfig.Limits{Size: 2 * grows}), topicconfig.RetentionBytes)
 		case p.settings.SegmentBytes <= segment:
 			cure = topicconfig.Remark("segment.bytes is small enough already: the active segment rolls with the next record")
 		default:

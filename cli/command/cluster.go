@@ -40,8 +40,9 @@ type Cluster struct {
 	filter query.Filter
 	// pollTimeout limits a poll with its lookups. It is the interval of an exporter that waits as long for a slow broker.
 	pollTimeout time.Duration
-	only        selector.Selector
-	// onlyTopics are those on which that needs forecasts. It is nil if all do.
+	// only is Scope.Only.
+	only selector.Selector
+	// onlyTopics are those that it can select in the last poll. It is nil if all topics need forecasts.
 	onlyTopics map[string]bool
 	// hasPlanned is set once Recovery has used the last poll.
 	hasPlanned bool
@@ -77,8 +78,7 @@ func LookWithProgress(ctx context.Context, config collector.Config, tolerance ti
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{core: core, alerts: &alertconfig.Settings{}, pollTimeout: max(minPollTimeout, config.SlowBrokerDeadline*3/2)}
-	c.only = scope.Only
+	c := &Cluster{core: core, alerts: &alertconfig.Settings{}, only: scope.Only, pollTimeout: max(minPollTimeout, config.SlowBrokerDeadline*3/2)}
 	c.engine = engine.New(engine.Config{Predictor: core.Predictor, Lookup: core.Collector.RecordTimes, Now: now, Interval: model.MillisOf(pollInterval)})
 	if err := c.warmUp(ctx, scope.Topics, polled); err != nil {
 		core.Close()

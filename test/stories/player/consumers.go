@@ -209,7 +209,7 @@ func (s *Story) IsDeclaredRequired(c *sim.Consumer) bool {
 	return s.Out.Judge.Needs.IsDeclaredRequired(c)
 }
 
-// retire tells the judge that a group needs no more records. It changes nothing in the cluster.
+// retire marks a group, for the judge, as needing no more records. It changes nothing in the cluster.
 func (s *Story) retire(args []string) error {
 	err := fmt.Errorf("there is no consumer %q", args[0])
 	for _, c := range s.Consumers {

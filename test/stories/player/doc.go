@@ -43,7 +43,7 @@
 //	replay GROUP[/TOPIC]          stops it and resets it to the log start
 //	shift GROUP[/TOPIC] N         stops it and moves its offsets by N, as an operator does
 //	delete GROUP[/TOPIC]          deletes its committed offsets
-//	retire GROUP[/TOPIC]          tells the judge that it needs no more records, and changes nothing in the cluster
+//	retire GROUP[/TOPIC]          marks it, for the judge, as needing no more records, and changes nothing in the cluster
 //	rewind GROUP[/TOPIC]          stops it and resets it to the offsets of the rewind in its plan
 //	recover GROUP [FLAG...]       begins recover --execute, which waits for polls; it takes --rewind, --ignore-disk and
 //	                              --auto-offset-reset=VALUE
