@@ -86,7 +86,7 @@ func (c *cluster) snapshot() *model.Snapshot {
 // differing returns a local replica whose files differ from the leader's response.
 func differing(d model.Difference) map[model.PartitionKey]*model.LocalReplica {
 	key := model.PartitionKey{Topic: "t"}
-	return map[model.PartitionKey]*model.LocalReplica{key: {Key: key, Differs: model.Known(d)}}
+	return map[model.PartitionKey]*model.LocalReplica{key: {Differs: model.Known(d)}}
 }
 
 func (c *cluster) broker(id model.BrokerID) model.Broker {

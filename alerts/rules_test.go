@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/alerts"
-	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/metrics"
 )
 
@@ -97,7 +96,7 @@ func TestEveryMetricExists(t *testing.T) {
 func TestRulesNeedNoDetail(t *testing.T) {
 	used := regexp.MustCompile(`kafka_retention_\w+`).FindAllString(string(read(t, "rules.yml")), -1)
 	for _, f := range metrics.Families() {
-		isAlwaysServed := exporter.Summary.Serves(f.Name) && exporter.Standard.Serves(f.Name) && exporter.Full.Serves(f.Name)
+		isAlwaysServed := metrics.Summary.Serves(f.Name) && metrics.Standard.Serves(f.Name) && metrics.Full.Serves(f.Name)
 		if slices.Contains(used, f.Name) && !isAlwaysServed {
 			t.Errorf("the rules use %s, which some detail leaves out", f.Name)
 		}

@@ -20,6 +20,7 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -94,7 +95,7 @@ func (s *settings) metricsShape() exporter.Shape {
 	shape := s.metrics
 	needsPartitions := shape.Granularity == exporter.ByPartition || s.watchesOnlyLeaders()
 	if needsPartitions && s.origin["metrics.detail"] == fromDefault {
-		shape.Detail = exporter.Full
+		shape.Detail = metrics.Full
 	}
 	return shape
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/common/promslog"
 
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 )
 
 // warn records a setting that is valid but probably not what was meant.
@@ -17,7 +18,7 @@ func (s *settings) warn(format string, args ...any) {
 
 // warnOfConflicts records the exporter's settings that work against each other.
 func (s *settings) warnOfConflicts(config exporter.Config) {
-	if config.Metrics.Granularity == exporter.ByPartition && config.Metrics.Detail == exporter.Summary {
+	if config.Metrics.Granularity == exporter.ByPartition && config.Metrics.Detail == metrics.Summary {
 		s.warn("metrics.granularity: partition has no effect, because the detail summary has no series per partition; remove one of the two settings")
 	}
 	if s.watchesOnlyLeaders() && s.shardGroup != "" {

@@ -55,7 +55,7 @@ func checkBrokers(t *testing.T, s *model.Snapshot) {
 		want(t, "broker settings", b.Settings, model.BrokerSettings{
 			LongestTransaction: 900_000,
 			CheckInterval:      1_000, CleanerBackoff: 315_360_000_000, OffsetsRetention: 7 * 24 * 3_600_000,
-			OffsetsCheck: 600_000, InitialTaskDelay: 30_000, RemoteTaskMs: 30_000,
+			OffsetsCheck: 600_000, RemoteTaskMs: 30_000,
 		})
 		if v, ok := b.Version.Get(); ok {
 			t.Errorf("kfake was identified as Kafka %s", v)

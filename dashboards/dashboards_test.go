@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/dashboards"
-	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/test/helpers/names"
 	"kafka-retention-exporter/verdict/wording"
@@ -126,7 +125,7 @@ func TestPanelsBeyondTheSummaryAreInACollapsedRowThatNamesTheFlag(t *testing.T) 
 	forEachPanel(t, func(t *testing.T, _ dashboards.Dashboard, p dashboards.Panel) {
 		for _, f := range metrics.Families() {
 			uses := slices.ContainsFunc(p.Targets, func(q dashboards.Query) bool { return slices.Contains(metricsIn(q.Expr), f.Name) })
-			if uses && !exporter.Summary.Serves(f.Name) && !strings.Contains(p.CollapsedIn, "--metrics.detail=full") {
+			if uses && !metrics.Summary.Serves(f.Name) && !strings.Contains(p.CollapsedIn, "--metrics.detail=full") {
 				t.Errorf("it uses %s, and its collapsed row is %q", f.Name, p.CollapsedIn)
 			}
 		}

@@ -14,6 +14,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
@@ -86,12 +87,12 @@ func BenchmarkPublishAndScrape(b *testing.B) {
 	clock := func() time.Time { return now }
 	snap, report := exportertest.Incident(model.InstantOf(now), 10)
 	for name, c := range map[string]struct {
-		detail exporter.Detail
+		detail metrics.Detail
 		format expfmt.FormatType
 	}{
-		"full":     {exporter.Full, expfmt.TypeOpenMetrics},
-		"protobuf": {exporter.Full, expfmt.TypeProtoDelim},
-		"summary":  {exporter.Summary, expfmt.TypeOpenMetrics},
+		"full":     {metrics.Full, expfmt.TypeOpenMetrics},
+		"protobuf": {metrics.Full, expfmt.TypeProtoDelim},
+		"summary":  {metrics.Summary, expfmt.TypeOpenMetrics},
 	} {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()

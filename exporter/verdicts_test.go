@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/exportertest"
@@ -37,7 +38,7 @@ func scrapeAfter(r *exportertest.Rig, wait time.Duration) string {
 }
 
 func TestVerdictSeriesAtEveryDetail(t *testing.T) {
-	for _, shape := range []exporter.Shape{{}, {Detail: exporter.Standard}, {Detail: exporter.Summary}, {Granularity: exporter.ByTopic}} {
+	for _, shape := range []exporter.Shape{{}, {Detail: metrics.Standard}, {Detail: metrics.Summary}, {Granularity: exporter.ByTopic}} {
 		synctest.Test(t, func(t *testing.T) {
 			r := alertingRig(t, exporter.Config{Metrics: shape})
 			exportertest.Has(t, r.Scrape(), `kafka_retention_verdict_threshold_seconds{severity="critical"} 14400`)

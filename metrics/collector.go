@@ -13,14 +13,14 @@ type Options struct {
 	Detail  Detail
 }
 
-// Detail selects the families that are served.
+// Detail selects the families that are served. The zero value means Full.
 type Detail uint8
 
 // The values of --metrics.detail.
 const (
-	Full Detail = iota
-	Standard
-	Summary // requires Options.ByTopic
+	Full     Detail = iota + 1
+	Standard        // Standard omits some of the series that no rule uses, among them the floor.
+	Summary         // Summary serves little more than the alerts need. It requires Options.ByTopic.
 )
 
 // Collectors returns collectors that call current at each collection.

@@ -62,20 +62,18 @@ func counter(name, help string, labels ...string) *family {
 type Family struct {
 	Name, Type, Help string
 	Labels           []string
-	// FullOnly is true if the metric is served at Full detail but not at Standard.
-	FullOnly bool
 }
 
 // Families lists every metric with the prefix kafka_retention_, in documentation order.
 func Families() []Family {
 	var out []Family
 	for _, f := range allFamilies() {
-		out = append(out, Family{f.name, f.typeName(), f.help, f.labels, f.omitted[Standard] && !f.omitted[Full]})
+		out = append(out, Family{f.name, f.typeName(), f.help, f.labels})
 	}
 	return append(out,
-		Family{auditErrorName, "histogram", auditErrorHelp, nil, false},
-		Family{durationName, "histogram", durationHelp, nil, false},
-		Family{buildName, "gauge", "Constant 1, labeled with the exporter's version and build details.", []string{"version", "revision", "branch", "goversion", "goos", "goarch", "tags"}, false},
+		Family{auditErrorName, "histogram", auditErrorHelp, nil},
+		Family{durationName, "histogram", durationHelp, nil},
+		Family{buildName, "gauge", "Constant 1, labeled with the exporter's version and build details.", []string{"version", "revision", "branch", "goversion", "goos", "goarch", "tags"}},
 	)
 }
 

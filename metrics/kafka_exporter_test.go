@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/exportertest"
 )
@@ -63,7 +64,7 @@ func withKafkaExporter(t *testing.T, edit func(*model.Snapshot), check func(*exp
 			edit(s)
 			return s
 		})
-		r.Build(exporter.Config{PollInterval: 30 * time.Second, Metrics: exporter.Shape{Detail: exporter.Summary, MaxPairs: 1}}, time.Now)
+		r.Build(exporter.Config{PollInterval: 30 * time.Second, Metrics: exporter.Shape{Detail: metrics.Summary, MaxPairs: 1}}, time.Now)
 		r.Start()
 		synctest.Wait()
 		check(r)

@@ -103,10 +103,10 @@ func TestByTopic(t *testing.T) {
 
 func TestStandardDetailOmitsFullOnlyFamilies(t *testing.T) {
 	full, _ := scrapeShape(t, exporter.Shape{}, exportertest.VariedCluster, exportertest.VariedReport)
-	page, _ := scrapeShape(t, exporter.Shape{Detail: exporter.Standard}, exportertest.VariedCluster, exportertest.VariedReport)
+	page, _ := scrapeShape(t, exporter.Shape{Detail: metrics.Standard}, exportertest.VariedCluster, exportertest.VariedReport)
 	for _, f := range metrics.Families() {
 		in, served := strings.Contains(full, "# TYPE "+f.Name+" "), strings.Contains(page, "# TYPE "+f.Name+" ")
-		if want := in && !f.FullOnly; served != want {
+		if want := in && metrics.Standard.Serves(f.Name); served != want {
 			t.Errorf("%s: served %t, want %t", f.Name, served, want)
 		}
 	}
@@ -159,7 +159,7 @@ func TestMaxPairsLeavesOnlyThePrioritiesOfPages(t *testing.T) {
 		return r
 	}
 	const series = "\nkafka_retention_group_priority{"
-	for _, detail := range []exporter.Detail{exporter.Full, exporter.Standard, exporter.Summary} {
+	for _, detail := range []metrics.Detail{metrics.Full, metrics.Standard, metrics.Summary} {
 		for limit, want := range map[int]int{0: 4, 1: 2} {
 			page, _ := scrapeShape(t, exporter.Shape{Detail: detail, MaxPairs: limit}, exportertest.HealthyCluster, report)
 			if strings.Count(page, series) != want || !strings.Contains(page, series+`consumergroup="b"`) {

@@ -65,7 +65,7 @@ func newSampleSet(opts Options, encodeLabel func(b []byte, name, value string) [
 	return sampleSet{&labelTable{encode: encodeLabel, ids: map[string]labelID{}}, opts, map[*family]*samples{}}
 }
 
-func (s sampleSet) serves(f *family) bool { return !f.omitted[s.opts.Detail] }
+func (s sampleSet) serves(f *family) bool { return !f.omitted[cmp.Or(s.opts.Detail, Full)] }
 
 func (s sampleSet) add(f *family, v float64, l labelSet) {
 	if !s.serves(f) {

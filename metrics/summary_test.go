@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
@@ -21,7 +22,7 @@ import (
 
 const hour = 3_600_000
 
-var summary = exporter.Shape{Detail: exporter.Summary}
+var summary = exporter.Shape{Detail: metrics.Summary}
 
 var shapesByTopic = map[string]exporter.Shape{"summary": summary, "topic": {Granularity: exporter.ByTopic}}
 
@@ -136,7 +137,7 @@ func TestTheSummaryLeavesOutSeriesThatNoRuleReads(t *testing.T) {
 		}
 		return report
 	}
-	standard := exporter.Shape{Detail: exporter.Standard, Granularity: exporter.ByTopic}
+	standard := exporter.Shape{Detail: metrics.Standard, Granularity: exporter.ByTopic}
 	atStandard, _ := scrapeShape(t, standard, exportertest.HealthyCluster, withNextRecord)
 	atSummary, _ := scrapeShape(t, summary, exportertest.HealthyCluster, withNextRecord)
 	for _, name := range []string{"state", "stopped_loss_timestamp_seconds", "loss_latest_timestamp_seconds", "next_record_timestamp_seconds"} {
@@ -272,7 +273,7 @@ func TestTopicCountersNeverFall(t *testing.T) {
 			}
 			return report
 		}
-		r.Build(exporter.Config{PollInterval: time.Minute, Metrics: exporter.Shape{Detail: exporter.Summary, MaxPairs: 1}}, time.Now)
+		r.Build(exporter.Config{PollInterval: time.Minute, Metrics: exporter.Shape{Detail: metrics.Summary, MaxPairs: 1}}, time.Now)
 		r.Start()
 		for i, step := range steps {
 			time.Sleep(time.Until(begin.Add(time.Duration(i) * time.Minute)))

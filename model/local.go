@@ -2,7 +2,6 @@ package model
 
 // LocalReplica is a replica as read from its files in a broker's log dir.
 type LocalReplica struct {
-	Key     PartitionKey
 	TopicID TopicID // from partition.metadata; zero if missing
 	Dir     string  // the log dir it is in
 	// Segments is in offset order; the last is active. Timestamps cover what had been written to the

@@ -168,7 +168,6 @@ type BrokerSettings struct {
 	CleanerBackoff   Millis // log.cleaner.backoff.ms: the check interval of compact,delete topics
 	OffsetsRetention Millis // offsets.retention.minutes
 	OffsetsCheck     Millis // offsets.retention.check.interval.ms
-	InitialTaskDelay Millis // log.initial.task.delay.ms; 30 s if the broker does not return it
 	// LongestTransaction is transaction.max.timeout.ms. It is 0 if that is unknown, or if two-phase commit lets a transaction last longer.
 	LongestTransaction Millis
 	RemoteTaskMs       Millis // remote.log.manager.task.interval.ms

@@ -2,7 +2,6 @@ package model
 
 import (
 	"math"
-	"strconv"
 	"time"
 )
 
@@ -70,9 +69,6 @@ func (d Millis) Duration() time.Duration {
 	}
 	return time.Duration(d) * time.Millisecond
 }
-
-// String prints the offset as a plain number.
-func (o Offset) String() string { return strconv.FormatInt(int64(o), 10) }
 
 // Saturate converts f, rounding towards zero and saturating at the limits of int64. NaN gives 0. Go's own
 // conversion is undefined there, and gives a negative number on amd64.

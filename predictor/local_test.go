@@ -14,7 +14,7 @@ import (
 func TestForecastFromLocalSegmentFiles(t *testing.T) {
 	const now = epoch
 	set := settings(100_000, -1, 1<<40)
-	r := &model.LocalReplica{Key: key, TopicID: model.TopicID{1}, HighWatermark: model.Known(model.Offset(45))}
+	r := &model.LocalReplica{TopicID: model.TopicID{1}, HighWatermark: model.Known(model.Offset(45))}
 	for i, age := range []model.Millis{90_000, 50_000, 70_000, 10} {
 		r.Segments = append(r.Segments, model.Segment{Base: model.Offset(10 * i), Size: 1000, Largest: now.Add(-age), HasTimestamp: true})
 	}
@@ -50,7 +50,7 @@ func TestForecastFromLocalSegmentFiles(t *testing.T) {
 // The second segment has not expired, but the third has.
 func TestSegmentThatBlocksDeletion(t *testing.T) {
 	const now = epoch
-	r := &model.LocalReplica{Key: key, TopicID: model.TopicID{1}}
+	r := &model.LocalReplica{TopicID: model.TopicID{1}}
 	for i, age := range []model.Millis{110_000, 50_000, 105_000, 10} {
 		r.Segments = append(r.Segments, model.Segment{Base: model.Offset(10 * i), Size: 1000, Largest: now.Add(-age), HasTimestamp: true})
 	}
@@ -102,7 +102,7 @@ func TestGapOfOneOffset(t *testing.T) {
 		{"files have another log start", model.Known(true), 5, 1, 0, forecast.SingleOffsetGap},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := &model.LocalReplica{Key: key, TopicID: model.TopicID{1}, Segments: []model.Segment{{Size: 1000, Largest: now - 10, HasTimestamp: true}, {Base: 40, Largest: now, HasTimestamp: true}}}
+			r := &model.LocalReplica{TopicID: model.TopicID{1}, Segments: []model.Segment{{Size: 1000, Largest: now - 10, HasTimestamp: true}, {Base: 40, Largest: now, HasTimestamp: true}}}
 			p := predictor.New(predictor.Config{Poll: 1000})
 			p.Observe(localSnapshot(settings(100_000, -1, 1<<40), r, now), predictor.Rules{})
 			later := *r
@@ -130,7 +130,7 @@ func TestGapOfOneOffset(t *testing.T) {
 // Files that disagree with the broker may be an old copy of the log dir.
 func TestFilesThatDifferAreNotUsed(t *testing.T) {
 	const now = epoch
-	r := &model.LocalReplica{Key: key, TopicID: model.TopicID{1}, Differs: model.Known(model.Difference{Of: model.DifferingSize, Files: 1, Told: 2}),
+	r := &model.LocalReplica{TopicID: model.TopicID{1}, Differs: model.Known(model.Difference{Of: model.DifferingSize, Files: 1, Told: 2}),
 		Segments: []model.Segment{{Size: 1000, Largest: now.Add(-90_000), HasTimestamp: true}, {Base: 40, Largest: now, HasTimestamp: true}}}
 	p := predictor.New(predictor.Config{Poll: 1000})
 	p.Observe(localSnapshot(settings(100_000, -1, 1<<40), r, now), predictor.Rules{})

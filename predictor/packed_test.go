@@ -1,13 +1,13 @@
 package predictor_test
 
 import (
-	"maps"
 	"slices"
 	"testing"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/test/helpers/tier"
 )
@@ -18,7 +18,10 @@ func TestAReportReadsAsItWasPacked(t *testing.T) {
 	withoutB := func(key model.ReaderKey) bool { return key.Group != "b" }
 	for at := hour; at < hour+30*minute; at += pollInterval {
 		r := pollDeletingLogs(t, p, at, "a", "b", "c")
-		pairs, outlooks := reporttest.Pairs(r), maps.Collect(r.Outlooks())
+		pairs, outlooks := reporttest.Pairs(r), map[model.PartitionKey]logs.Outlook{}
+		for _, f := range pairs {
+			outlooks[f.Key.PartitionKey] = reporttest.Outlook(r, f.Key.PartitionKey)
+		}
 		if pairs[1].Position.IsCommitted() {
 			t.Fatal("the second pair has a commit")
 		}
@@ -48,7 +51,7 @@ func TestAReportReadsAsItWasPacked(t *testing.T) {
 
 func TestAPartitionWithOnlyForecastsHasNoOutlook(t *testing.T) {
 	for _, r := range []*forecast.Report{{}, forecast.Report{}.With([]forecast.Pair{{}}, nil)} {
-		if _, ok := r.Outlook(forecast.Pair{}.Key.PartitionKey); ok || len(maps.Collect(r.Outlooks())) > 0 {
+		if _, ok := r.Outlook(forecast.Pair{}.Key.PartitionKey); ok {
 			t.Errorf("a report of %d pairs has an outlook", r.Len())
 		}
 	}

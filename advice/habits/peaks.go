@@ -125,7 +125,7 @@ func (p *peaks[T]) second() (r reading[T]) {
 
 func (p *peaks[T]) summary() readers.Peaks[T] {
 	first, second := p.largest(), p.second()
-	out := readers.Peaks[T]{Largest: first.Value, At: first.At, Usual: second.Value, Second: second.Value, SecondAt: second.At}
+	out := readers.Peaks[T]{Largest: first.Value, At: first.At, Usual: second.Value, SecondAt: second.At}
 	if !isWellBelow(out.Usual, out.Largest) {
 		out.Usual = out.Largest
 	}

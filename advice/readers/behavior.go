@@ -26,12 +26,10 @@ type Behavior struct {
 
 // Peaks sums up the occasions on which a lag has risen.
 type Peaks[T ~int64] struct {
-	Usual   T // Usual was reached on at least two occasions.
-	Largest T // Largest was seen at At.
-	At      model.Instant
-	// Second is the peak of the second highest occasion, which was seen at SecondAt. Both are 0 if there was none.
-	Second   T
-	SecondAt model.Instant
+	Usual    T // Usual was reached on at least two occasions.
+	Largest  T // Largest was seen at At.
+	At       model.Instant
+	SecondAt model.Instant // SecondAt is when the second highest occasion had its peak, or 0 if there was none.
 }
 
 // Standing says whether a group still reads a topic. The state file has these values.

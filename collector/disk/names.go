@@ -21,15 +21,12 @@ const metadataTopic = "__cluster_metadata"
 // partitionOf parses a directory name of the form TOPIC-N. ok is false for any other, including
 // TOPIC-N.hex-future, -delete and -stray.
 func partitionOf(name string) (key model.PartitionKey, ok bool) {
-	at := strings.LastIndexByte(name, '-')
-	if at <= 0 {
+	topic, number, _ := strings.CutLast(name, "-")
+	n, ok := parseUnsigned(number, 32)
+	if !ok || topic == "" || topic == metadataTopic {
 		return key, false
 	}
-	n, ok := parseUnsigned(name[at+1:], 32)
-	if !ok || name[:at] == metadataTopic {
-		return key, false
-	}
-	return model.PartitionKey{Topic: name[:at], Partition: int32(n)}, true
+	return model.PartitionKey{Topic: topic, Partition: int32(n)}, true
 }
 
 // baseOf parses the base offset from a file name of twenty digits and the given suffix.

@@ -206,7 +206,7 @@ func (r *replica) snapshot(checkpointed checkpoints) *model.LocalReplica {
 			r.published[i] = r.segments[i].Segment
 		}
 	}
-	out := &model.LocalReplica{Key: r.key, TopicID: r.topic, Dir: r.logDir, Segments: r.published, First: r.firstTimestamp, Deleted: r.deleted}
+	out := &model.LocalReplica{TopicID: r.topic, Dir: r.logDir, Segments: r.published, First: r.firstTimestamp, Deleted: r.deleted}
 	out.Below, _ = r.below.Get()
 	out.Tail = r.tail.found
 	if len(r.bases) > 0 {

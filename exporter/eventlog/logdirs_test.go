@@ -18,7 +18,7 @@ func TestASidecarSaysOnceThatItReadsTheFiles(t *testing.T) {
 			local := model.LocalBroker{ID: 1, Replicas: map[model.PartitionKey]*model.LocalReplica{}}
 			for partition := range replicas {
 				key := model.PartitionKey{Topic: "orders", Partition: partition}
-				local.Replicas[key] = &model.LocalReplica{Key: key}
+				local.Replicas[key] = &model.LocalReplica{}
 			}
 			s.Local = model.ReadAt(local, s.At)
 		}

@@ -203,22 +203,11 @@ func (r *Report) Outlook(key model.PartitionKey) (o logs.Outlook, ok bool) {
 	return o, ok
 }
 
-// Bases yields that field of each outlook in which it is set, at a fraction of the cost of Outlooks.
+// Bases yields that field of each outlook in which it is set, at a fraction of the cost of Outlook.
 func (r *Report) Bases() iter.Seq2[model.PartitionKey, logs.Basis] {
 	return func(yield func(model.PartitionKey, logs.Basis) bool) {
 		for rank, key := range r.packed.partitions.Keys() {
 			if basis := r.packed.outlookHead(int32(rank)).basis; basis != 0 && !yield(key, basis) {
-				return
-			}
-		}
-	}
-}
-
-// Outlooks yields the outlook of every polled partition, in no particular order.
-func (r *Report) Outlooks() iter.Seq2[model.PartitionKey, logs.Outlook] {
-	return func(yield func(model.PartitionKey, logs.Outlook) bool) {
-		for rank, key := range r.packed.partitions.Keys() {
-			if r.packed.outlookRows[rank] != noOutlook && !yield(key, r.packed.outlook(int32(rank))) {
 				return
 			}
 		}

@@ -96,7 +96,7 @@ func offset(m model.Maybe[model.Offset]) string {
 	if !ok {
 		return "?"
 	}
-	return o.String()
+	return fmt.Sprint(o)
 }
 
 // consumptionRate returns the forecast's consumption rate in records per second, or 0 if it is unknown.

@@ -37,7 +37,6 @@ const (
 	keyCleanerBackoff   = "log.cleaner.backoff.ms"
 	keyOffsetsRetention = "offsets.retention.minutes"
 	keyOffsetsCheck     = "offsets.retention.check.interval.ms"
-	keyInitialDelay     = "log.initial.task.delay.ms"
 	keyTransactionTime  = "transaction.max.timeout.ms"
 	keyTwoPhaseCommit   = "transaction.two.phase.commit.enable"
 	keyRemoteTask       = "remote.log.manager.task.interval.ms"
@@ -55,8 +54,7 @@ func TopicConfigNames() []string {
 // BrokerConfigNames returns the configs to request for a broker.
 func BrokerConfigNames() []string {
 	return append([]string{
-		keyCheckInterval, keyCleanerBackoff, keyOffsetsRetention, keyOffsetsCheck, keyInitialDelay, keyRemoteTask, keyTransactionTime,
-		keyTwoPhaseCommit,
+		keyCheckInterval, keyCleanerBackoff, keyOffsetsRetention, keyOffsetsCheck, keyRemoteTask, keyTransactionTime, keyTwoPhaseCommit,
 	}, vendorConfigNames(kmsg.ConfigResourceTypeBroker)...)
 }
 
@@ -104,8 +102,7 @@ func (r *configParser) required(name string) int64 {
 	return r.number(name, v.text)
 }
 
-// optional parses a config that may be absent, because the broker is too old or lists it only when set
-// (log.initial.task.delay.ms). Kafka's default then applies.
+// optional parses a config that may be absent, because the broker is too old. Kafka's default then applies.
 func (r *configParser) optional(name string, fallback int64) int64 {
 	v := r.get(name)
 	if !v.present {
@@ -133,7 +130,6 @@ const (
 	defaultIndexBytes    = 10 << 20
 	defaultIndexInterval = 4096
 	defaultDeleteDelay   = 60_000
-	defaultInitialDelay  = 30_000
 	defaultRemoteTask    = 30_000
 	useRetention         = -2 // local.retention.*: as retention.*
 )
@@ -214,7 +210,6 @@ func (c Configs) BrokerSettings() (model.BrokerSettings, error) {
 		CleanerBackoff:   model.Millis(r.required(keyCleanerBackoff)),
 		OffsetsRetention: model.Millis(r.required(keyOffsetsRetention)) * model.MillisOf(time.Minute),
 		OffsetsCheck:     model.Millis(r.required(keyOffsetsCheck)),
-		InitialTaskDelay: model.Millis(r.optional(keyInitialDelay, defaultInitialDelay)),
 		RemoteTaskMs:     model.Millis(r.optional(keyRemoteTask, defaultRemoteTask)),
 	}
 	if c.get(keyTwoPhaseCommit).text != "true" {

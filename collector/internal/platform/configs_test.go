@@ -97,14 +97,14 @@ func TestEmptyPolicyKeepsForEver(t *testing.T) {
 func TestBrokerSettings(t *testing.T) {
 	base := map[string]string{
 		"log.retention.check.interval.ms": "300000", "log.cleaner.backoff.ms": "15000", "offsets.retention.minutes": "10080",
-		"offsets.retention.check.interval.ms": "600000", "log.initial.task.delay.ms": "500", "remote.log.manager.task.interval.ms": "1000",
+		"offsets.retention.check.interval.ms": "600000", "remote.log.manager.task.interval.ms": "1000",
 	}
 	got, err := configsWith(base, nil).BrokerSettings()
-	if want := (model.BrokerSettings{CheckInterval: 300_000, CleanerBackoff: 15_000, OffsetsRetention: 604_800_000, OffsetsCheck: 600_000, InitialTaskDelay: 500, RemoteTaskMs: 1000}); err != nil || got != want {
+	if want := (model.BrokerSettings{CheckInterval: 300_000, CleanerBackoff: 15_000, OffsetsRetention: 604_800_000, OffsetsCheck: 600_000, RemoteTaskMs: 1000}); err != nil || got != want {
 		t.Errorf("have %+v and %v, want %+v", got, err, want)
 	}
-	got, err = configsWith(base, map[string]string{"log.initial.task.delay.ms": "", "remote.log.manager.task.interval.ms": ""}).BrokerSettings()
-	if err != nil || got.InitialTaskDelay != 30_000 || got.RemoteTaskMs != 30_000 {
+	got, err = configsWith(base, map[string]string{"remote.log.manager.task.interval.ms": ""}).BrokerSettings()
+	if err != nil || got.RemoteTaskMs != 30_000 {
 		t.Errorf("have %+v and %v, want the built-in defaults for the omitted configs", got, err)
 	}
 	if _, err := configsWith(base, map[string]string{"log.retention.check.interval.ms": ""}).BrokerSettings(); err == nil {

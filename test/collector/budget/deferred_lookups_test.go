@@ -47,8 +47,9 @@ func TestDeferredLookupsAreAllMadeInTurn(t *testing.T) {
 		t.Errorf("partitions got %d to %d lookups", least, most)
 	}
 	got, want := c.run(350), unlimited.run(400)
-	for key, o := range got.Outlooks() {
-		if o.Active != reporttest.Outlook(want, key).Active || !o.Active.IsKnown() {
+	for n := range c.partitions {
+		key := model.PartitionKey{Topic: "t", Partition: int32(n)}
+		if o := reporttest.Outlook(got, key); o.Active != reporttest.Outlook(want, key).Active || !o.Active.IsKnown() {
 			t.Errorf("%v: active segment of %v bytes, want %v", key, o.Active, reporttest.Outlook(want, key).Active)
 		}
 	}
@@ -187,8 +188,10 @@ func TestFloorBySizeWaitsForDeferredLookups(t *testing.T) {
 func TestOverdueDeletionIsReportedOnceTheLogIsMapped(t *testing.T) {
 	c := newScripted(t, 10, 1)
 	c.settings.RetentionMs = 6 * hour
-	for key, o := range c.run(240).Outlooks() {
-		if !o.Overdue.IsKnown() {
+	report := c.run(240)
+	for n := range c.partitions {
+		key := model.PartitionKey{Topic: "t", Partition: int32(n)}
+		if o := reporttest.Outlook(report, key); !o.Overdue.IsKnown() {
 			t.Errorf("%v: overdue since %v after %d lookups", key, o.Overdue, c.lookups[key.Partition])
 		}
 	}

@@ -171,25 +171,9 @@ func (st *Stage) Timestamp(topic string, offset int64) (timestamp time.Time, ok 
 	return time.Time{}, false
 }
 
-// Log returns the latest sample of a topic's log.
-func (st *Stage) Log(topic string) (last kafkatest.Sample, ok bool) {
-	return st.truth.Last(kafkatest.Key{Topic: topic})
-}
-
 func later(a, b time.Time) time.Time {
 	if a.After(b) {
 		return a
 	}
 	return b
-}
-
-// Pairs returns all pairs, in the order of Run's records.
-func (st *Stage) Pairs() []Pair {
-	var all []Pair
-	for _, p := range st.runners {
-		for _, g := range p.groups {
-			all = append(all, g.pair)
-		}
-	}
-	return all
 }

@@ -18,8 +18,7 @@ const (
 	defaultBackoff    = 15 * time.Second
 )
 
-// brokerDefaults returns the broker configs that are not topic defaults. It omits
-// log.initial.task.delay.ms, which Kafka reports only if set.
+// brokerDefaults returns the broker configs that are not topic defaults.
 func brokerDefaults() map[string]string {
 	return map[string]string{
 		keyCheckInterval:                          "300000",

@@ -200,7 +200,7 @@ func (c *Collector) readFiles() model.LocalBroker {
 	for _, t := range c.Cluster.Topics {
 		for _, p := range t.Partitions {
 			if log := c.logOf(p); p.leader == broker.ID {
-				broker.Replicas[p.Key] = &model.LocalReplica{Key: p.Key, TopicID: t.Config().ID, Segments: slices.Clone(log.Segments()), Start: log.Start()}
+				broker.Replicas[p.Key] = &model.LocalReplica{TopicID: t.Config().ID, Segments: slices.Clone(log.Segments()), Start: log.Start()}
 			}
 		}
 	}

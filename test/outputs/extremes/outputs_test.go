@@ -20,6 +20,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/query/answers"
@@ -107,7 +108,7 @@ func (s served) sane(name string, v float64) bool {
 func TestMetrics(t *testing.T) {
 	tier.Run(t)
 	for name, shape := range map[string]exporter.Shape{
-		"full": {}, "standard by topic": {Detail: exporter.Standard, Granularity: exporter.ByTopic}, "summary": {Detail: exporter.Summary},
+		"full": {}, "standard by topic": {Detail: metrics.Standard, Granularity: exporter.ByTopic}, "summary": {Detail: metrics.Summary},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var s served
@@ -131,7 +132,7 @@ func TestMetrics(t *testing.T) {
 				samples[topicName.FindString(series)] += line
 			}
 			s.compareWithUnlimited("/metrics", samples)
-			if shape.Detail != exporter.Standard { // its alerts read the same series
+			if shape.Detail != metrics.Standard { // its alerts read the same series
 				t.Run("alerts", func(t *testing.T) {
 					s.t = t
 					s.checkAlertCommands(page)

@@ -19,6 +19,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/invariants"
@@ -43,9 +44,9 @@ func (s scenario) at(minute int) verdict {
 
 func TestAllOutputsAgreeOnEveryKindOfPair(t *testing.T) {
 	for name, shape := range map[string]exporter.Shape{
-		"full":                      {Detail: exporter.Full},
-		"summary":                   {Detail: exporter.Summary},
-		"by topic, standard detail": {Granularity: exporter.ByTopic, Detail: exporter.Standard},
+		"full":                      {Detail: metrics.Full},
+		"summary":                   {Detail: metrics.Summary},
+		"by topic, standard detail": {Granularity: exporter.ByTopic, Detail: metrics.Standard},
 	} {
 		t.Run(name, func(t *testing.T) {
 			scraped := history{}
@@ -71,7 +72,7 @@ func simulate(t *testing.T, shape exporter.Shape, scraped history) {
 		synctest.Wait()
 		page := e.get("/metrics")
 		scraped.add(t, m, page, begin)
-		if shape.Detail != exporter.Standard {
+		if shape.Detail != metrics.Standard {
 			must(t, invariants.New().Check(strings.NewReader(page)))
 		}
 		if m == before || m == after {

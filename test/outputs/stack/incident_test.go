@@ -22,6 +22,7 @@ import (
 
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/fakebroker"
 )
@@ -125,7 +126,7 @@ func (in *incident) nextLoss(t *testing.T, cluster *fakebroker.Cluster, group st
 	return time.Time{}
 }
 
-func configOf(cluster *fakebroker.Cluster, detail exporter.Detail) exporter.Config {
+func configOf(cluster *fakebroker.Cluster, detail metrics.Detail) exporter.Config {
 	config := exporter.Default()
 	config.Cluster.Brokers, config.Cluster.Dial = cluster.Addresses(), cluster.Dial
 	config.Metrics.Detail = detail
@@ -157,7 +158,7 @@ func (in *incident) play(t *testing.T, cluster *fakebroker.Cluster) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	handlers := map[string]http.Handler{}
-	for job, detail := range map[string]exporter.Detail{"summary": exporter.Summary, "full": exporter.Full} {
+	for job, detail := range map[string]metrics.Detail{"summary": metrics.Summary, "full": metrics.Full} {
 		config := configOf(cluster, detail)
 		config.Alerts.OverridesFile = overridesFile(t, "{group: analytics, owner: data}")
 		handlers[job] = serve(ctx, t, &running, config)

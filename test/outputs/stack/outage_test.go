@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/fakebroker"
 )
@@ -137,14 +138,14 @@ func (p pods) failToScrape(samples *bytes.Buffer) {
 
 func edgeConfigs(t *testing.T, cluster *fakebroker.Cluster) map[string]exporter.Config {
 	overrides := overridesFile(t, "{group: retired, required: false}")
-	stateful, stateless := configOf(cluster, exporter.Full), configOf(cluster, exporter.Full)
+	stateful, stateless := configOf(cluster, metrics.Full), configOf(cluster, metrics.Full)
 	stateful.Alerts.OverridesFile, stateless.Alerts.OverridesFile = overrides, overrides
 	stateful.StateFile = filepath.Join(t.TempDir(), "state")
 	return map[string]exporter.Config{"stateful": stateful, "stateless": stateless}
 }
 
 func (out *outage) play(t *testing.T, cluster *fakebroker.Cluster) {
-	refused := configOf(cluster, exporter.Summary)
+	refused := configOf(cluster, metrics.Summary)
 	refused.Cluster.Dial = func(context.Context, string, string) (net.Conn, error) { return nil, errors.New("connection refused") }
 	unreachable := startPods(t, "unreachable", "a", map[string]exporter.Config{"unreachable": refused})
 	defer unreachable.stop()

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/fakebroker"
 )
@@ -146,7 +147,7 @@ func (r *recovery) play(t *testing.T, cluster *fakebroker.Cluster) {
 	overrides := overridesFile(t, "{group: debug, required: false}, {group: 'billing|fraud-scorer|refunds', owner: payments}, {group: 'log.*', owner: platform}")
 	configs := map[string]exporter.Config{}
 	for job, groups := range map[string]string{"whole": "", "east": "^[a-m]", "west": "^[n-z]"} {
-		config := configOf(cluster, exporter.Summary)
+		config := configOf(cluster, metrics.Summary)
 		config.Cluster.GroupInclude, config.Alerts.OverridesFile = regexp.MustCompile(groups), overrides
 		configs[job] = config
 	}

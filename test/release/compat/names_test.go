@@ -15,7 +15,6 @@ import (
 
 	"kafka-retention-exporter/cli"
 	"kafka-retention-exporter/cli/doctor"
-	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/query"
@@ -131,7 +130,7 @@ func (n names) addRules(t *testing.T) {
 	n.addMatches("rule compact", ruleName, compact)
 }
 
-var details = map[string]exporter.Detail{"full": exporter.Full, "standard": exporter.Standard, "summary": exporter.Summary}
+var details = map[string]metrics.Detail{"full": metrics.Full, "standard": metrics.Standard, "summary": metrics.Summary}
 
 // addMetrics adds the metrics that are defined, including those that addServed does not provoke.
 func (n names) addMetrics() {

@@ -21,6 +21,7 @@ import (
 	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/releases"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
@@ -90,7 +91,7 @@ func TestSavedPageAndRaiseAreServed(t *testing.T) {
 	must(t, err)
 	clock := func() time.Time { return time.UnixMilli(int64(loaded.Predictor.At)) }
 	config := exporter.Config{PollInterval: time.Minute, StateFile: file}
-	r, err := exporter.New(config, unlisted{loaded}, func() engine.Predictor { return predictor.New(predictor.Config{Poll: 60_000}) }, clock, slog.New(slog.DiscardHandler))
+	r, err := exporter.New(config, &exportertest.Source{PollFunc: unlisted{loaded}.Poll}, func() engine.Predictor { return predictor.New(predictor.Config{Poll: 60_000}) }, clock, slog.New(slog.DiscardHandler))
 	must(t, err)
 	handler, err := r.Handler("/metrics")
 	must(t, err)
@@ -119,23 +120,6 @@ func (u unlisted) Poll(_ context.Context, now func() model.Instant) *model.Snaps
 		Problems: []model.Problem{{Stage: model.StageGroups, Class: model.ProblemCoordinator, Cause: "COORDINATOR_LOAD_IN_PROGRESS"}},
 	}
 }
-
-func (unlisted) Attend(model.ReadSchedule)  {}
-func (unlisted) Requests() map[string]int64 { return nil }
-
-func (unlisted) RecordTimes(context.Context, func() model.Instant, []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
-	return nil, nil
-}
-
-func (u unlisted) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
-	return u.RecordTimes(ctx, now, q)
-}
-
-func (unlisted) SampleOffsets(context.Context, func() model.Instant, []model.PairKey) []model.OffsetSample {
-	return nil
-}
-
-func (unlisted) RestoreGroups([]string) {}
 
 type entry struct {
 	Kind  string `json:"k"`

@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/tier"
@@ -34,7 +34,7 @@ func TestDefaultFlagsGiveAtMost18000SeriesFor1000Topics(t *testing.T) {
 	if timesToLoss != c.topics || strings.Contains(page, "partition=") {
 		t.Errorf("%d series of the time to loss, want one for each topic, and no series by partition", timesToLoss)
 	}
-	later := measure(t, c, 20, exporter.Summary).Series
+	later := measure(t, c, 20, metrics.Summary).Series
 	t.Logf("%d series after one poll, and %d after ten minutes", first, later)
 	if max(first, later) > mostSeries {
 		t.Errorf("want at most %d series", mostSeries)

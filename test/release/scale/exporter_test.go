@@ -28,6 +28,7 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
@@ -44,7 +45,7 @@ type job struct {
 	Mark               string // a label that shows that a group has the intended workload
 	Polls              int
 	Onset              time.Duration // polls before it are not counted
-	Detail             exporter.Detail
+	Detail             metrics.Detail
 	KafkaExporter      bool          // The metrics of kafka_exporter are scraped too.
 	Lists              int           // This many further polls are each followed by a request for the status page.
 	Paths              []string      // These are requested after the last poll, and count for the peak memory.
@@ -78,7 +79,7 @@ type result struct {
 var marks = map[workload]string{calm: `state="caught_up"`, incident: `state="progressing"`, slowing: `state="progressing"`, idle: `status="never_committed"`}
 
 // measure runs the exporter against c in a child process, and checks that it saw the intended workload.
-func measure(tb testing.TB, c cluster, polls int, detail exporter.Detail) result {
+func measure(tb testing.TB, c cluster, polls int, detail metrics.Detail) result {
 	return measureJob(tb, c, job{Polls: polls, Detail: detail})
 }
 
@@ -116,7 +117,7 @@ func measureJob(tb testing.TB, c cluster, j job) (r result) {
 	}
 	r.Requests, r.Lookups = requests.Load(), lookups.Load()
 	want := c.topics * (c.readers - c.idleReaders)
-	if j.Detail != exporter.Summary {
+	if j.Detail != metrics.Summary {
 		want *= int(c.partitions())
 	}
 	if r.Marked != want && j.Mark != "" {
@@ -148,9 +149,9 @@ func TestWorkloads(t *testing.T) {
 		synctest.Test(t, j.run)
 		return
 	}
-	measure(t, cluster{layout: defaultConfigs, workload: calm, topics: 5, readers: 1}, 10, exporter.Full)
-	measure(t, cluster{layout: hourlySegments, workload: incident, topics: 5, readers: 5}, 10, exporter.Summary)
-	measure(t, cluster{layout: defaultConfigs, workload: idle, topics: 1, readers: 20}, 10, exporter.Summary)
+	measure(t, cluster{layout: defaultConfigs, workload: calm, topics: 5, readers: 1}, 10, metrics.Full)
+	measure(t, cluster{layout: hourlySegments, workload: incident, topics: 5, readers: 5}, 10, metrics.Summary)
+	measure(t, cluster{layout: defaultConfigs, workload: idle, topics: 1, readers: 20}, 10, metrics.Summary)
 }
 
 func (j job) run(t *testing.T) {
@@ -207,7 +208,7 @@ func (j job) run(t *testing.T) {
 	}
 	scrape(handler, "/metrics", last, "identity")
 	r.Series, r.Marked = countSeries(last.Body.String(), j.Mark)
-	if j.Detail == exporter.Summary {
+	if j.Detail == metrics.Summary {
 		r.Marked += reports.readersInState(j.Mark)
 	}
 	if j.StateFile != "" {

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector"
-	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 )
 
@@ -49,7 +49,7 @@ func compareSizes(b *testing.B, phase workload, readers int) {
 	const polls, smallTopics, largeTopics, runsPerSide = 20, 1000, 10_000, 3
 	run := func(topics int) (r result) {
 		b.Run(fmt.Sprintf("partitions=%d", topics*partitionsPerTopic), func(b *testing.B) {
-			r = measure(b, cluster{layout: defaultConfigs, workload: phase, topics: topics, readers: readers}, polls, exporter.Summary)
+			r = measure(b, cluster{layout: defaultConfigs, workload: phase, topics: topics, readers: readers}, polls, metrics.Summary)
 			r.report(b)
 		})
 		return r

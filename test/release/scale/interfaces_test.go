@@ -27,6 +27,7 @@ import (
 	"kafka-retention-exporter/cli"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/helpers/tier"
@@ -188,7 +189,7 @@ type interfacesJob struct{ Broker, ResultFile string }
 
 func (j interfacesJob) run(t *testing.T) {
 	config := exporter.Default()
-	config.TuneGC, config.Metrics.Detail = true, exporter.Summary // These are the default flags.
+	config.TuneGC, config.Metrics.Detail = true, metrics.Summary // These are the default flags.
 	config.Cluster.Brokers, config.Cluster.Dial = []string{j.Broker}, dialWithClock
 	a, err := app.New(config, slog.New(slog.DiscardHandler))
 	if err != nil {

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/statefile"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 )
 
@@ -31,7 +31,7 @@ func BenchmarkLosses(b *testing.B) {
 		b.Run(string(w.cluster.workload), func(b *testing.B) {
 			release, present := sideBySide(b, programs, w.cluster, func() job {
 				j := w.job
-				j.Detail, j.StateFile = exporter.Summary, filepath.Join(b.TempDir(), "state")
+				j.Detail, j.StateFile = metrics.Summary, filepath.Join(b.TempDir(), "state")
 				return j
 			})
 			b.Logf("\nrelease %+v\nits first half %+v\npresent %+v\nits first half %+v", release, *release.Half, present, *present.Half)

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/test/helpers/releases"
 )
 
@@ -24,7 +24,7 @@ func BenchmarkBesideRelease(b *testing.B) {
 		{cluster{layout: defaultConfigs, workload: idle, topics: 1, readers: 65_000}, 14, 1.05},
 	} {
 		b.Run(string(w.cluster.workload), func(b *testing.B) {
-			release, present := sideBySide(b, programs, w.cluster, func() job { return job{Polls: w.polls, Detail: exporter.Summary, Lists: 5} })
+			release, present := sideBySide(b, programs, w.cluster, func() job { return job{Polls: w.polls, Detail: metrics.Summary, Lists: 5} })
 			b.Logf("\nrelease %+v\npresent %+v", release, present)
 			b.ReportMetric(0, "ns/op")
 			reportLoad(b, release, present)
@@ -60,7 +60,7 @@ func BenchmarkShapes(b *testing.B) {
 func BenchmarkUptime(b *testing.B) {
 	c := cluster{layout: hourlySegments, workload: incident, topics: 1000, readers: 1, onset: 12 * hour}
 	release, present := sideBySide(b, buildPrograms(b), c, func() job {
-		return job{Polls: 20, Detail: exporter.Summary, StateFile: filepath.Join(b.TempDir(), "state")}
+		return job{Polls: 20, Detail: metrics.Summary, StateFile: filepath.Join(b.TempDir(), "state")}
 	})
 	b.Logf("\nrelease %+v\nits last calm hour %+v\npresent %+v\nits last calm hour %+v", release, *release.Calm, present, *present.Calm)
 	present.report(b)

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 )
 
 // shape is an ordinary way in which groups are spread over topics.
@@ -30,7 +30,7 @@ func (s shape) under(w workload) cluster {
 
 // defaultJob has the settings of the default flags, which include a state file.
 func defaultJob(tb testing.TB, polls int) job {
-	return job{Polls: polls, Detail: exporter.Summary, StateFile: filepath.Join(tb.TempDir(), "state")}
+	return job{Polls: polls, Detail: metrics.Summary, StateFile: filepath.Join(tb.TempDir(), "state")}
 }
 
 func TestEachShapeHasItsWorkload(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/test/helpers/tier"
 )
 
@@ -19,7 +19,7 @@ var aboutOneGroup = []string{
 // measureOneGroup follows one stopped group through a retention check that deletes unread records of all its topics.
 func measureOneGroup(tb testing.TB, topics int) result {
 	c := cluster{layout: shortSegments, workload: spread, topics: topics, readers: 1, onset: checkInterval}
-	r := measureJob(tb, c, job{Polls: 4, Detail: exporter.Summary, StateFile: filepath.Join(tb.TempDir(), "state"), Paths: aboutOneGroup})
+	r := measureJob(tb, c, job{Polls: 4, Detail: metrics.Summary, StateFile: filepath.Join(tb.TempDir(), "state"), Paths: aboutOneGroup})
 	if want := topics * partitionsPerTopic; r.PairsWithLoss != want {
 		tb.Fatalf("%d pairs have lost records, want %d", r.PairsWithLoss, want)
 	}

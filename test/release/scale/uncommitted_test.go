@@ -4,14 +4,14 @@ import (
 	"path/filepath"
 	"testing"
 
-	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 )
 
 // BenchmarkUncommitted measures stopped groups that have committed on one of a hundred partitions. While the others are quiet,
 // it compares them with the latest release. Once records arrive, it compares them with groups that have committed on all.
 func BenchmarkUncommitted(b *testing.B) {
 	jobOf := func(polls int) job {
-		return job{Polls: polls, Detail: exporter.Summary, StateFile: filepath.Join(b.TempDir(), "state")}
+		return job{Polls: polls, Detail: metrics.Summary, StateFile: filepath.Join(b.TempDir(), "state")}
 	}
 	b.Run(string(quiet), func(b *testing.B) {
 		c := cluster{layout: defaultConfigs, workload: quiet, topics: 10, readers: 1000, onset: 60}
