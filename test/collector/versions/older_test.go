@@ -27,7 +27,8 @@ func TestIncidentsWithZooKeeper(t *testing.T) {
 				"reset":     func(t *testing.T) { groupIsReset(newScene(t, c, p, "reset", nearDeletion, time.Second)) },
 				"recover":   func(t *testing.T) { groupIsRecovered(newScene(t, c, p, "recover", nearDeletion, time.Second), version) },
 				"skip":      func(t *testing.T) { consumerSkips(newScene(t, c, p, "skip", nearDeletion, time.Second)) },
-				"recreated": func(t *testing.T) { topicIsRecreated(newScene(t, c, p, "recreated", time.Hour, 5*time.Second)) },
+				"recreated": func(t *testing.T) { topicIsRecreated(newScene(t, c, p, "recreated", time.Hour, 5*time.Second), 0) },
+				"returns":   func(t *testing.T) { topicIsRecreated(newScene(t, c, p, "returns", time.Hour, 5*time.Second), 3) },
 				"expiry": func(t *testing.T) {
 					forgetful := kafkatest.Start(t, kafkatest.Options{Version: version, Properties: map[string]string{
 						"offsets.retention.minutes": "1", "offsets.retention.check.interval.ms": "1000",
@@ -118,19 +119,21 @@ func offsetsExpire(s *scene) {
 	s.wantCommitted(firstUnread)
 }
 
-// Before Kafka 4.0, the coordinator removes a group as soon as its only topic is deleted.
-func topicIsRecreated(s *scene) {
+// Before Kafka 4.0, the coordinator removes a group as soon as its only topic is deleted. If a poll has found the topic gone,
+// the page waits for the next periodic read of the metadata.
+func topicIsRecreated(s *scene, pollsWithout float64) {
 	s.Must(s.DeleteTopic(s.Context(patience), s.name))
 	harness.Await(s.t, "ZooKeeper has dropped the topic", func() bool {
 		created, err := s.Admin().ValidateCreateTopics(s.t.Context(), 1, 1, nil, s.name)
 		return err == nil && created.Error() == nil
 	})
+	s.exporter.AwaitPolls(s.t, pollsWithout)
 	s.createTopic()
-	s.exporter.AwaitPolls(s.t, 2)
+	harness.Await(s.t, "the loss pages", func() bool { return s.verdict().Severity == "critical" })
 	for poll := range 12 {
 		s.exporter.AwaitPolls(s.t, 1)
 		if v := s.verdict(); v.Severity != "critical" || v.RecordsLost != "yes" {
-			s.t.Fatalf("%d polls after the topic was recreated: %+v", poll+3, v)
+			s.t.Fatalf("%d polls after the first page: %+v", poll+1, v)
 		}
 	}
 	s.wantLost(newEnd - firstUnread)
