@@ -26,10 +26,13 @@ func TestEverydayUse(t *testing.T) {
 	t.Parallel()
 	c, binary := kafkatest.Start(t, kafkatest.Options{}), endtoend.Build(t)
 	plainAt := fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t))
-	plain := endtoend.RunAt(t, binary, plainAt, c.Addresses(), nil)
+	var plain *endtoend.Program
+	startPlain := func() { plain = endtoend.RunAt(t, binary, plainAt, c.Addresses(), nil) }
 	guided := followGuide(t, c, binary, plainAt)
 	t.Run("with traffic", func(t *testing.T) {
-		checkAges(t, startTraffic(t, c.For(t), kafkatest.Topic{Name: "orders"}), plain)
+		traffic := startTraffic(t, c.For(t), kafkatest.Topic{Name: "orders"})
+		startPlain() // A running exporter might find the topic only after the lags have begun, and could then not date them.
+		checkAges(t, traffic, plain)
 		guided.checkRates()
 	})
 	const note = "Set --poll.interval=15s."
