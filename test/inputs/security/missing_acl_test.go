@@ -166,7 +166,7 @@ func needsConfigs(series string) bool {
 		return false
 	}
 	return hasAnyPrefix(series, "topic_", "partition_next_deletion_", "group_state{", "group_read_records_per_second{",
-		"verdict_info{", "verdict_risk_timestamp_seconds{")
+		"group_last_progress_timestamp_seconds{", "verdict_info{", "verdict_risk_timestamp_seconds{")
 }
 
 // needsSizes matches the series that need DescribeLogDirs.
