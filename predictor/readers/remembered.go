@@ -84,6 +84,12 @@ func (rs *Set) rememberGoneGroups() {
 		}
 	}
 	rs.remember(drafts, rs.snapshot.Topics)
+	for reader := range drafts {
+		// Their pairs were dropped before this poll's deletions were listed.
+		if t := rs.remembered.Topic(reader.Group, reader.Topic); t != nil {
+			rs.listDeleted(reader, t)
+		}
+	}
 	for group, at := range goneAt {
 		// All its topics are kept equally long, so that no plan covers only some of them.
 		rs.remembered.Edit(group, func(g *remembered.Group) {
@@ -212,8 +218,8 @@ func (rs *Set) followRemembered() {
 		reader := model.ReaderKey{Group: group, Topic: t.Name}
 		if t.IsRecreated(present) && rs.rules.mustRead(reader) || rs.recordsBeginToWait(reader, t) {
 			tracked = append(tracked, group)
-		} else if !rs.hasOffsetOn(reader) && rs.followsRemembered(group, t) {
-			rs.listDeleted(reader, t, present)
+		} else {
+			rs.listDeleted(reader, t)
 		}
 	}
 	for _, group := range tracked {
@@ -262,7 +268,12 @@ func (rs *Set) followsRemembered(group string, t *remembered.Topic) bool {
 	return mayReturn && !rs.rules.exempts(reader) || rs.rules.mustRead(reader)
 }
 
-func (rs *Set) listDeleted(reader model.ReaderKey, t *remembered.Topic, present model.Topic) {
+// listDeleted records what retention has deleted after a group's remembered offsets on a topic, if those are followed.
+func (rs *Set) listDeleted(reader model.ReaderKey, t *remembered.Topic) {
+	present, exists := rs.snapshot.Topics[t.Name]
+	if !exists || rs.hasOffsetOn(reader) || !rs.followsRemembered(reader.Group, t) {
+		return
+	}
 	for _, part := range rs.logs.Topic(t.Name) {
 		key := reader.Pair(part.Key.Partition)
 		o, isExpected := t.OffsetOn(present, key.Partition)

@@ -29,7 +29,7 @@ import (
 func TestRandomStarts(t *testing.T) {
 	var mu sync.Mutex
 	runs, stories, starts := map[string]int{}, 0, 0
-	judgeSeeds(t, quarterOf(300, 2, 29, 53, 20242, 30074, 30238, 41091, 50166, 700049, 700128), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 2, 29, 53, 20242, 30074, 30238, 41091, 50166, 700049, 700061, 700128), func(seed uint64) judgement {
 		trial := &startTrial{script: newStartScript(seed), story: player.New()}
 		err := errors.Join(trial.play(), trial.story.Out.Err)
 		mu.Lock()
