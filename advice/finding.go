@@ -1,10 +1,6 @@
 package advice
 
-import (
-	"strconv"
-
-	"kafka-retention-exporter/verdict/topicconfig"
-)
+import "kafka-retention-exporter/verdict/topicconfig"
 
 // Kind is the type of a Finding. The package documentation describes each one.
 type Kind int
@@ -36,12 +32,7 @@ var kindLabels = [...]string{
 }
 
 // String returns the label value of the topic_finding metric.
-func (k Kind) String() string {
-	if k <= 0 || int(k) >= len(kindLabels) {
-		return "invalid(" + strconv.Itoa(int(k)) + ")"
-	}
-	return kindLabels[k]
-}
+func (k Kind) String() string { return kindLabels[k] }
 
 // Harmless reports whether healthy topics have the finding: with default settings, on a vendor's broker, or without a consumer.
 func (k Kind) Harmless() bool { return k == BrokerDefault || k == BrokerUnverified || k == Uncovered }

@@ -13,14 +13,11 @@ import (
 )
 
 // Review returns the findings of all topics, ordered by topic and kind, and the forecast for every known log dir, sorted
-// by broker and path. Both are nil before the first report. lags must already include report.
+// by broker and path. lags must already include report.
 //
 // A topic has at most one finding of each kind, which names one partition or group as evidence. No fix undoes the command
 // of an alert among the verdicts. Logs of unwatched topics are assumed not to grow.
 func Review(verdicts []verdict.Verdict, s *model.Snapshot, report *forecast.Report, lags Lags, now model.Instant) ([]Finding, []Volume) {
-	if s == nil || report == nil {
-		return nil, nil
-	}
 	var out []Finding
 	w, dirs := clusterView{s, report, lags, now, unreadTopics(s), verdict.SuggestedLimits(verdicts)}, logDirsOf(s)
 	for t := range topicsOf(s, report) {

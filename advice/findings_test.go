@@ -176,7 +176,7 @@ func TestEveryKindHasALabel(t *testing.T) {
 	for _, k := range advice.Kinds() {
 		labels[k.String()] = true
 	}
-	if len(labels) != 14 || labels["invalid(0)"] {
+	if len(labels) != 14 || labels[""] {
 		t.Errorf("labels %v", labels)
 	}
 }

@@ -74,7 +74,7 @@ func TestGroupAssignmentAndSubscription(t *testing.T) {
 			if g.Kind != test.kind || !g.HasMembers() {
 				t.Errorf("group: %+v", g)
 			}
-			if want := model.SetOf(key("orders", 0), key("orders", 1)); !maps.EqualFunc(g.Assigned, want, slices.Equal) {
+			if want := (model.PartitionSet{"orders": {0, 1}}); !maps.EqualFunc(g.Assigned, want, slices.Equal) {
 				t.Errorf("assigned: %v", g.Assigned)
 			}
 			if want := map[string]bool{"orders": true}; !maps.Equal(g.Subscribed, want) {

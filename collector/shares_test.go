@@ -81,7 +81,7 @@ func TestStreamsGroupAssignment(t *testing.T) {
 	f.commit("flows", "orders", 0, 0)
 	f.enableStreamsDescribe()
 	g := pollOK(t, newCollector(t, f.config()), clock()).Groups["flows"]
-	if want := model.SetOf(key("orders", 1), key("by-key", 1)); !maps.EqualFunc(g.Assigned, want, slices.Equal) {
+	if want := (model.PartitionSet{"orders": {1}, "by-key": {1}}); !maps.EqualFunc(g.Assigned, want, slices.Equal) {
 		t.Errorf("assigned: %v", g.Assigned)
 	}
 	if want := map[string]bool{"orders": true, "by-key": true, "idle": true}; !maps.Equal(g.Subscribed, want) {

@@ -5,15 +5,6 @@ import "slices"
 // PartitionSet holds the sorted numbers of some partitions, by topic. It takes far less memory than a map by partition.
 type PartitionSet map[string][]int32
 
-// SetOf returns a set of partitions, which is never nil.
-func SetOf(keys ...PartitionKey) PartitionSet {
-	set := PartitionSet{}
-	for _, key := range keys {
-		set.Add(key.Topic, key.Partition)
-	}
-	return set
-}
-
 // Add adds partitions of a topic.
 func (s PartitionSet) Add(topic string, partitions ...int32) {
 	numbers := slices.Grow(s[topic], len(partitions))

@@ -9,7 +9,7 @@ import (
 )
 
 func TestAPartitionSetHasWhatWasAddedInAnyOrder(t *testing.T) {
-	set := model.SetOf(model.PartitionKey{Topic: "orders", Partition: 4})
+	set := model.PartitionSet{"orders": {4}}
 	set.Add("orders", 7, 0, 4)
 	set.Add("refunds")
 	if want := (model.PartitionSet{"orders": {0, 4, 7}}); !maps.EqualFunc(set, want, slices.Equal) {

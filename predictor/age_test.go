@@ -127,7 +127,7 @@ func TestWhatMayBeAnAbortedTransactionHasOnlyAnUpperBound(t *testing.T) {
 	s := newFixture(t, model.DefaultSettings())
 	s.editSnapshot = func(snap *model.Snapshot) {
 		g := snap.Groups["g"]
-		g.Assigned = model.SetOf(key)
+		g.Assigned = model.PartitionSet{key.Topic: {key.Partition}}
 		snap.Groups["g"] = g
 	}
 	s.maxTimestamp, s.end = sameTimestamp(0), 105

@@ -87,7 +87,7 @@ func TestAssignedPartitionWithoutACommit(t *testing.T) {
 	s.addGroup("g", 0).noCommit = true
 	s.editSnapshot = func(snap *model.Snapshot) {
 		g := snap.Groups["g"]
-		g.Assigned = model.SetOf(key)
+		g.Assigned = model.PartitionSet{key.Topic: {key.Partition}}
 		snap.Groups["g"] = g
 	}
 	s.pollAt(0)

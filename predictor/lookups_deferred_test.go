@@ -113,7 +113,7 @@ func TestLogStartBeforeATransactionMarkerIsNotReadAtEveryPoll(t *testing.T) {
 	s.addGroup("g", s.end-1)
 	s.editSnapshot = func(snap *model.Snapshot) {
 		g := snap.Groups["g"]
-		g.Assigned = model.SetOf(key)
+		g.Assigned = model.PartitionSet{key.Topic: {key.Partition}}
 		snap.Groups["g"] = g
 	}
 	s.idleUntil(5 * minute)

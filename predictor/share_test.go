@@ -100,7 +100,7 @@ func TestShareGroupWithoutAStartHasNoCommit(t *testing.T) {
 	r.noCommit, s.end = true, 10
 	s.editSnapshot = func(snap *model.Snapshot) {
 		g := snap.Groups["g"]
-		g.Assigned = model.SetOf(key)
+		g.Assigned = model.PartitionSet{key.Topic: {key.Partition}}
 		snap.Groups["g"] = g
 	}
 	s.pollAt(0)

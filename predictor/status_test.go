@@ -15,7 +15,7 @@ func assignedLog(t *testing.T, committed model.Offset) (*fixture, *fakeGroup) {
 	s.maxTimestamp, s.end = sameTimestamp(-3*second), 1000
 	s.editSnapshot = func(snap *model.Snapshot) {
 		g := snap.Groups["g"]
-		g.Assigned = model.SetOf(key)
+		g.Assigned = model.PartitionSet{key.Topic: {key.Partition}}
 		snap.Groups["g"] = g
 	}
 	return s, s.addGroup("g", committed)

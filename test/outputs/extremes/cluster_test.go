@@ -111,7 +111,7 @@ func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snap
 			1: model.ReadAt(t.log.Settings(), now), 2: model.ReadAt(t.own.settings(t.follower.over(brokerDefaults)), now),
 		}}
 		stopped, healthy := group("stopped-"+t.name, p.Key, 0, now), group("healthy-"+t.name, p.Key, t.log.End(), now)
-		healthy.State, healthy.Assigned, healthy.Subscribed = "Stable", model.SetOf(p.Key), map[string]bool{t.name: true}
+		healthy.State, healthy.Assigned, healthy.Subscribed = "Stable", model.PartitionSet{t.name: {p.Key.Partition}}, map[string]bool{t.name: true}
 		if c.allHaveMembers {
 			stopped.State, stopped.Assigned, stopped.Subscribed = healthy.State, healthy.Assigned, healthy.Subscribed
 		}
