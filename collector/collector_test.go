@@ -86,6 +86,7 @@ func TestPollEndsWithItsContext(t *testing.T) {
 
 // goroutinesInBubble leaves out those of the runtime, which runtime.NumGoroutine counts while they run a finalizer.
 func goroutinesInBubble() int {
+	synctest.Wait() // kfake starts a goroutine for the next request only after it has read one.
 	stacks := make([]byte, 1<<20)
 	return bytes.Count(stacks[:runtime.Stack(stacks, true)], []byte("synctest bubble"))
 }
