@@ -12,7 +12,6 @@ import (
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/collector/positions"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 )
 
@@ -97,7 +96,7 @@ func TestGoodConfigurationFile(t *testing.T) {
 	if !s.internalTopics || s.pollInterval != 10*time.Second || s.clockTolerance != 250*time.Millisecond {
 		t.Errorf("internal %t, poll %s, tolerance %s", s.internalTopics, s.pollInterval, s.clockTolerance)
 	}
-	if want := (exporter.Shape{Granularity: exporter.ByTopic, Detail: metrics.Standard, MaxPairs: 5000}); s.metrics != want {
+	if want := (exporter.Shape{Granularity: exporter.ByTopic, Detail: exporter.Standard, MaxPairs: 5000}); s.metrics != want {
 		t.Errorf("metrics %+v", s.metrics)
 	}
 	if got := strings.Join(*s.web.WebListenAddresses, " "); got != ":1 :2" || s.telemetryPath != "/m" {

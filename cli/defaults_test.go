@@ -4,30 +4,30 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/metrics"
+	"kafka-retention-exporter/exporter"
 )
 
 func TestDefaultDetailAndWhatASidecarWatches(t *testing.T) {
 	for _, c := range []struct {
 		args       string
-		detail     metrics.Detail
+		detail     exporter.Detail
 		allLeaders bool
 		warning    string
 	}{
-		{"", metrics.Summary, true, ""},
-		{"--metrics.granularity=topic", metrics.Summary, true, ""},
-		{"--metrics.granularity=partition", metrics.Full, true, ""},
-		{"--config.file=" + savedFile(t, "metrics.granularity: partition"), metrics.Full, true, ""},
-		{"--metrics.granularity=partition --metrics.detail=standard", metrics.Standard, true, ""},
-		{"--metrics.granularity=partition --metrics.detail=summary", metrics.Summary, true, "partition has no effect"},
-		{"--log.dirs=.", metrics.Summary, true, ""},
-		{"--log.dirs=. --log.dirs.all-leaders", metrics.Summary, true, ""},
-		{"--log.dirs=. --cluster.group=shards", metrics.Summary, true, ""},
-		{"--log.dirs=. --no-log.dirs.all-leaders", metrics.Full, false, ""},
-		{"--log.dirs=. --config.file=" + savedFile(t, "log.dirs.all-leaders: false"), metrics.Full, false, ""},
-		{"--log.dirs=. --no-log.dirs.all-leaders --metrics.detail=summary", metrics.Summary, false, ""},
-		{"--log.dirs=. --no-log.dirs.all-leaders --cluster.group=shards", metrics.Full, false, "no other member of the group watches the rest"},
-		{"--no-log.dirs.all-leaders", metrics.Summary, false, ""},
+		{"", exporter.Summary, true, ""},
+		{"--metrics.granularity=topic", exporter.Summary, true, ""},
+		{"--metrics.granularity=partition", exporter.Full, true, ""},
+		{"--config.file=" + savedFile(t, "metrics.granularity: partition"), exporter.Full, true, ""},
+		{"--metrics.granularity=partition --metrics.detail=standard", exporter.Standard, true, ""},
+		{"--metrics.granularity=partition --metrics.detail=summary", exporter.Summary, true, "partition has no effect"},
+		{"--log.dirs=.", exporter.Summary, true, ""},
+		{"--log.dirs=. --log.dirs.all-leaders", exporter.Summary, true, ""},
+		{"--log.dirs=. --cluster.group=shards", exporter.Summary, true, ""},
+		{"--log.dirs=. --no-log.dirs.all-leaders", exporter.Full, false, ""},
+		{"--log.dirs=. --config.file=" + savedFile(t, "log.dirs.all-leaders: false"), exporter.Full, false, ""},
+		{"--log.dirs=. --no-log.dirs.all-leaders --metrics.detail=summary", exporter.Summary, false, ""},
+		{"--log.dirs=. --no-log.dirs.all-leaders --cluster.group=shards", exporter.Full, false, "no other member of the group watches the rest"},
+		{"--no-log.dirs.all-leaders", exporter.Summary, false, ""},
 	} {
 		args := append(strings.Fields(c.args), "--kafka.brokers=a:1")
 		config, err := loaded(t, nil, args...).appConfig(emptyEnv)

@@ -20,7 +20,6 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/internal/input"
-	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -95,7 +94,7 @@ func (s *settings) metricsShape() exporter.Shape {
 	shape := s.metrics
 	needsPartitions := shape.Granularity == exporter.ByPartition || s.watchesOnlyLeaders()
 	if needsPartitions && s.origin["metrics.detail"] == fromDefault {
-		shape.Detail = metrics.Full
+		shape.Detail = exporter.Full
 	}
 	return shape
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/prometheus/common/promslog"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/metrics"
 )
 
 // warn records a setting that is valid but probably not what was meant.
@@ -18,7 +17,7 @@ func (s *settings) warn(format string, args ...any) {
 
 // warnOfConflicts records the exporter's settings that work against each other.
 func (s *settings) warnOfConflicts(config exporter.Config) {
-	if config.Metrics.Granularity == exporter.ByPartition && config.Metrics.Detail == metrics.Summary {
+	if config.Metrics.Granularity == exporter.ByPartition && config.Metrics.Detail == exporter.Summary {
 		s.warn("metrics.granularity: partition has no effect, because the detail summary has no series per partition; remove one of the two settings")
 	}
 	if s.watchesOnlyLeaders() && s.shardGroup != "" {

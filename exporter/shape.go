@@ -10,8 +10,8 @@ import (
 
 // Shape limits the cardinality of /metrics. It does not affect the JSON API or the status page.
 type Shape struct {
-	Granularity Granularity    // the zero value means ByPartition
-	Detail      metrics.Detail // the zero value means Full
+	Granularity Granularity // the zero value means ByPartition
+	Detail      Detail      // the zero value means Full
 	// MaxPairs limits the number of pairs that have series, keeping those most at risk; 0 means no
 	// limit. The rest are counted in kafka_retention_forecasts_unknown{reason="limit"}.
 	MaxPairs int
@@ -28,14 +28,24 @@ const (
 	ByTopic
 )
 
+// Detail selects which metric families are served.
+type Detail = metrics.Detail
+
+// The values of a Detail. Summary implies ByTopic.
+const (
+	Full     = metrics.Full
+	Standard = metrics.Standard
+	Summary  = metrics.Summary
+)
+
 // ParseGranularity parses "partition" or "topic".
 func ParseGranularity(word string) (Granularity, error) {
 	return parseEnum[Granularity](word, "partition", "topic")
 }
 
 // ParseDetail parses "full", "standard" or "summary".
-func ParseDetail(word string) (metrics.Detail, error) {
-	return parseEnum[metrics.Detail](word, "full", "standard", "summary")
+func ParseDetail(word string) (Detail, error) {
+	return parseEnum[Detail](word, "full", "standard", "summary")
 }
 
 // parseEnum returns the index of word in choices, counting from 1.
@@ -48,5 +58,5 @@ func parseEnum[T ~uint8](word string, choices ...string) (T, error) {
 }
 
 func (s Shape) options() metrics.Options {
-	return metrics.Options{ByTopic: s.Granularity == ByTopic || s.Detail == metrics.Summary, Detail: s.Detail}
+	return metrics.Options{ByTopic: s.Granularity == ByTopic || s.Detail == Summary, Detail: s.Detail}
 }
