@@ -44,8 +44,8 @@ func CauseOf(err error) string {
 
 // KafkaCause classifies Kafka error codes.
 func KafkaCause(err error) (string, bool) {
-	var code *kerr.Error
-	if !errors.As(err, &code) {
+	code, ok := errors.AsType[*kerr.Error](err)
+	if !ok {
 		return "", false
 	}
 	switch code {
@@ -111,26 +111,22 @@ func contextCause(err error) (string, bool) {
 //   - A broker that expects TLS or SASL may just close the connection.
 //   - A plaintext port closes it after a ClientHello; only TLS reads or writes during a dial.
 func tlsCause(err error) (string, bool) {
-	var (
-		record      tls.RecordHeaderError
-		alert       tls.AlertError
-		certificate *tls.CertificateVerificationError
-		unknown     x509.UnknownAuthorityError
-		host        x509.HostnameError
-		first       *kgo.ErrFirstReadEOF
-		op          *net.OpError
-	)
 	text := err.Error()
+	inHandshake := errors.As(err, new(tls.RecordHeaderError)) || errors.As(err, new(tls.AlertError))
+	inCertificate := errors.As(err, new(*tls.CertificateVerificationError)) ||
+		errors.As(err, new(x509.UnknownAuthorityError)) || errors.As(err, new(x509.HostnameError))
+	first, isClosedAtOnce := errors.AsType[*kgo.ErrFirstReadEOF](err)
+	op, isNetworkError := errors.AsType[*net.OpError](err)
 	switch {
-	case errors.As(err, &record), errors.As(err, &alert), errors.As(err, &certificate), errors.As(err, &unknown), errors.As(err, &host):
+	case inHandshake, inCertificate:
 		return CauseTLS, true
-	case errors.As(err, &first) && strings.Contains(first.Error(), "is SASL missing"):
+	case isClosedAtOnce && strings.Contains(first.Error(), "is SASL missing"):
 		return CauseSASL, true
-	case errors.As(err, &first) && strings.Contains(first.Error(), "is restarting"):
+	case isClosedAtOnce && strings.Contains(first.Error(), "is restarting"):
 		return CauseDisconnected, true
-	case errors.As(err, &first), strings.Contains(text, "tls alert"), fromCryptoTLS(err):
+	case isClosedAtOnce, strings.Contains(text, "tls alert"), fromCryptoTLS(err):
 		return CauseTLS, true
-	case strings.Contains(text, "unable to dial") && errors.As(err, &op) && (op.Op == "read" || op.Op == "write"):
+	case strings.Contains(text, "unable to dial") && isNetworkError && (op.Op == "read" || op.Op == "write"):
 		return CauseTLS, true
 	}
 	return "", false
