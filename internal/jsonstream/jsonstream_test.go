@@ -68,12 +68,12 @@ func TestEncodeAgreesWithEncodingJSON(t *testing.T) {
 func TestEncodeStopsWhenTheReaderHasGone(t *testing.T) {
 	r, w := io.Pipe()
 	_ = r.Close()
-	endless := func(yield func(any) bool) {
+	endless := func(yield func(item) bool) {
 		for more := true; more; {
 			more = yield(item{})
 		}
 	}
-	err := jsonstream.Encode(w, document{}, jsonstream.Lists{"items": endless})
+	err := jsonstream.Encode(w, document{}, jsonstream.Lists{"items": jsonstream.Items(endless)})
 	if !errors.Is(err, io.ErrClosedPipe) {
 		t.Error(err)
 	}
@@ -112,6 +112,13 @@ func TestIndentAgreesWithEncodingJSON(t *testing.T) {
 		if err != nil || got.String() != want.String() {
 			t.Errorf("%v: %.200s", err, &got)
 		}
+	}
+}
+
+func TestIndentFailsOnAResponseThatWasCutOff(t *testing.T) {
+	_, text := example()
+	if err := jsonstream.Indent(io.Discard, bytes.NewReader(text[:len(text)/2])); !errors.Is(err, io.ErrUnexpectedEOF) {
+		t.Error(err)
 	}
 }
 

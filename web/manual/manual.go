@@ -121,9 +121,6 @@ func (s section) resolve(name, link string) (url string, served bool) {
 	}
 	target := path.Join(s.dir, path.Dir(name), link)
 	for _, to := range sections {
-		if target == to.dir {
-			return rootOf(name) + to.route + "/", true
-		}
 		file, inside := strings.CutPrefix(target, to.dir+"/")
 		withoutFragment, _, _ := strings.Cut(file, "#")
 		if _, err := fs.Stat(to.files, withoutFragment); inside && err == nil && strings.HasSuffix(withoutFragment, ".md") {
