@@ -5,7 +5,6 @@
 // exporter. In the second, leaders and coordinators move, and several exporters each get failed, late and empty
 // responses, restarts and crashes of up to three polls. What they serve is compared poll by poll.
 //
-//	go test ./test/predictor/disturbed                         # a few seeds
-//	KRE_FULL=1 go test ./test/predictor/disturbed              # many
-//	go test ./test/predictor/disturbed -run 'Gaps/seed=3$' -v  # one, with its disturbances
+//	KRE_FULL=1 go test -timeout 1h ./test/predictor/disturbed -run Gaps   # all seeds
+//	KRE_FULL=1 go test ./test/predictor/disturbed -run 'Gaps/seed=3$' -v  # one, with its disturbances
 package disturbed

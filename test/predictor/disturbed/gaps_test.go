@@ -20,11 +20,7 @@ const disturbedExporters = 6
 
 func TestGapsOfThreePollsChangeNoVerdict(t *testing.T) {
 	tier.Full(t)
-	seeds := uint64(4)
-	if tier.IsFull() {
-		seeds = 100
-	}
-	for seed := range seeds {
+	for seed := range uint64(100) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()
 			reference := play(t, seed, nil)[0]

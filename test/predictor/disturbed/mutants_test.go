@@ -28,11 +28,11 @@ func TestPlantedFaultsApply(t *testing.T) {
 	}
 }
 
-func TestTheQuickSeedsCatchPlantedFaults(t *testing.T) {
+func TestMutantsAreCaught(t *testing.T) {
 	tier.Full(t)
 	for name, edits := range plantedFaults {
 		t.Run(name, func(t *testing.T) {
-			out := mutant.Test(t, mutant.Apply(t, "../../..", edits), "^TestGapsOfThreePolls", "KRE_FULL=")
+			out := mutant.Test(t, mutant.Apply(t, "../../..", edits), "^TestGapsOfThreePolls/^seed=[0-3]$")
 			if caught := strings.Count(out, "disturbances: ["); caught == 0 {
 				t.Errorf("no disturbed exporter differs:\n%s", out)
 			} else {

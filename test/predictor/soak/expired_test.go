@@ -14,13 +14,10 @@ import (
 )
 
 // A service generates new group IDs all the time. Each group reads for half a day, and its offset expires a day later. The memory
-// and the state file must stop growing once the first groups are forgotten. KRE_FULL=1 has 2,000 groups a day in place of 40.
+// and the state file must stop growing once the first groups are forgotten.
 func TestExpiredGroupsLevelOff(t *testing.T) {
 	tier.Full(t)
-	groupsPerDay := 40
-	if tier.IsFull() {
-		groupsPerDay = 2000
-	}
+	const groupsPerDay = 2000
 	for _, scene := range []struct {
 		name              string
 		retention         model.Millis

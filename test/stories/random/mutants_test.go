@@ -51,7 +51,7 @@ var missingRules = []missingRule{
 		mutant.Replace("predictor/internal/expiry/newgroups.go", "gs.all[name].isNew = false", "")},
 
 	{"a reset rewinds a group that has moved on", "TestOperatorWhoObeys SEED=97",
-		mutant.Replace("verdict/wording/plan_commands.go", `"--shift-by", "0"`, `"--to-earliest"`)},
+		mutant.Replace("verdict/wording/plan_commands.go", `Option("--shift-by", "0")`, `With("--to-earliest")`)},
 
 	{"a marker waits like a record", "TestMaxLag",
 		mutant.Replace(pairStatePackage+"/oldest.go", "next += q.trailingMarkers(log, committed)", "")},
