@@ -12,7 +12,7 @@ import (
 )
 
 // maxIncidentSlots bounds the wait for the alerts and their evaluation after the incident's measured polls.
-const maxIncidentSlots = 30
+const maxIncidentSlots = 36
 
 // compare runs the scenario with the release, and with the working tree at two levels of detail.
 func compare(ctx context.Context, s scenario, w workspace, r *comparison) error {

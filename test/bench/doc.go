@@ -3,7 +3,7 @@
 //
 //	go run ./test/bench              # all trials
 //	go run ./test/bench -list        # their names
-//	go run ./test/bench -only kafka  # trials by name: kafka takes about 16 minutes, each scene of keep-up 25, each shape 14, idle 8, protect 6
+//	go run ./test/bench -only kafka  # trials by name: kafka takes about 18 minutes, each scene of keep-up 25, each shape 14, idle 8, protect 6
 //	go run ./test/bench -quick       # small clusters and short intervals, to check the benchmark
 //	go run ./test/bench -keep DIR    # also save scrapes, logs and results
 //	go run ./test/bench -write       # also update the figures in the docs

@@ -31,10 +31,13 @@ func (m *monitor) watchAlerts(ctx context.Context, want size) error {
 	return err
 }
 
-// evaluatedIncident reports whether every rule group was evaluated with all alerts active.
+// incidentEvaluations is enough for a median. A single evaluation can take twice as long beside another server's.
+const incidentEvaluations = 5
+
+// evaluatedIncident reports whether every rule group was evaluated often enough with all alerts active.
 func (m *monitor) evaluatedIncident() bool {
 	_, n := m.ruleTime(m.alertingAt)
-	return !m.alertingAt.IsZero() && n > 0
+	return !m.alertingAt.IsZero() && n >= incidentEvaluations
 }
 
 // measure records what the server pays, from the evaluations after since, and returns its rules.
@@ -66,7 +69,7 @@ func (m *monitor) check(p phase, rules []rule, cost *prometheusCost, want int) e
 	if p == incident {
 		errs = append(errs, checkIncident(cost.Alerts, want))
 		if !m.evaluatedIncident() {
-			errs = append(errs, errors.New("the rules were not evaluated with all alerts active"))
+			errs = append(errs, errors.New("the rules were not evaluated often enough with all alerts active"))
 		}
 	} else {
 		errs = append(errs, checkCalm(cost.Alerts))
