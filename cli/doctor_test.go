@@ -10,9 +10,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"kafka-retention-exporter/test/helpers/kfaketest"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestDoctorCommand(t *testing.T) {
+	tier.Run(t)
 	cluster := kfaketest.Start(t, kfake.EnableSASL(), kfake.EnableACLs(), kfake.User("PLAIN", "monitor", "sesame"))
 	env := func(name string) (string, bool) {
 		value, ok := map[string]string{"KAFKA_SASL_PASSWORD": "sesame"}[name]
@@ -44,6 +46,7 @@ func TestDoctorCommand(t *testing.T) {
 }
 
 func TestDoctorNamesARequiredGroupThatDoesNotExist(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	args := []string{"doctor", "--kafka.brokers=" + kfaketest.Start(t).ListenAddrs()[0]}
 	noVariables := func(string) (string, bool) { return "", false }

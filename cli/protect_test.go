@@ -108,6 +108,7 @@ func extend(t *testing.T, key, value string) (c riskyCluster, policy string) {
 }
 
 func TestStatusWithoutAController(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	c, policy := extend(t, "retention.ms", sevenHours)
 	exit, o := runJSON[query.ProtectStatus](t, "protect", "status", policy, c.brokers)
@@ -121,6 +122,7 @@ func TestStatusWithoutAController(t *testing.T) {
 }
 
 func TestReleaseSeesGroupsThatTheFiltersHide(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	c, policy := extend(t, "retention.ms", sevenHours)
 	must(t, c.Commit(t.Context(), "billing", "orders", 0, riskyRecords))
@@ -227,6 +229,7 @@ func (c riskyCluster) recordWrites() func() []string {
 }
 
 func TestOnlyProtectWrites(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	c, live := extend(t, "retention.ms", sevenHours)
 	calm := startRiskyCluster(t, map[string]string{"retention.ms": sevenHours})

@@ -9,9 +9,11 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestQueriesNameWhatTheyCannotUse(t *testing.T) {
+	tier.Run(t)
 	save := func(text string) string {
 		path := filepath.Join(t.TempDir(), "file")
 		must(t, os.WriteFile(path, []byte(text), 0o600))

@@ -8,9 +8,11 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestQueriesNameSourcesWithoutCurrentOffsets(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	dir, config := t.TempDir(), "group.exclude: .\npositions:\n"
 	for name, text := range map[string]string{

@@ -135,6 +135,7 @@ func TestQueriesAgainstACluster(t *testing.T) {
 }
 
 func TestCheckUsesTheAlertSettings(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	overrides := filepath.Join(t.TempDir(), "overrides.yml")
 	must(t, os.WriteFile(overrides, []byte("overrides:\n- {group: slow, owner: payments}\n"), 0o600))
@@ -179,6 +180,7 @@ func TestInvalidQueriesExitWithTwo(t *testing.T) {
 }
 
 func TestQueriesOnUnreachableClusterExitWithTwo(t *testing.T) {
+	tier.Run(t)
 	unreachable := "--kafka.brokers=" + freeAddress(t)
 	exit, c := runJSON[answers.Check](t, "check", unreachable)
 	if exit != answers.ExitUnsure || len(c.Problems) == 0 {

@@ -20,6 +20,7 @@ import (
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -66,6 +67,7 @@ func lastLine(text string) string {
 }
 
 func TestRecoverWithAnExporter(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	c, writes := startLosingGroup(t)
 	from := watchedFrom(t, c)
@@ -106,6 +108,7 @@ func TestRecoverWithAnExporter(t *testing.T) {
 }
 
 func TestRecoverWithoutAnExporter(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	c, _ := startLosingGroup(t)
 	exit, out := runJSON[answers.RecoverJSON](t, "recover", "billing", c.brokers, "--execute")
@@ -187,6 +190,7 @@ func TestDryRunsAddTheLoginThatTheClusterNeeds(t *testing.T) {
 }
 
 func TestRecoverPrintsTheCauseOfTheLastPlan(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	c, _ := startLosingGroup(t)
 	from := watchedFrom(t, c)

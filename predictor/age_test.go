@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // arrivals has the time at which each offset is appended.
@@ -33,6 +34,7 @@ func (a arrivals) ageAt(t model.Millis, o model.Offset) model.Millis { return ma
 
 // The exporter has run for so long that its usual history of polls is coarse, and the producer's clock may be wrong.
 func TestAgeOfALagThatBeganWhileWatched(t *testing.T) {
+	tier.Run(t)
 	const failure, end = 12 * hour, 18 * hour
 	readUpTo := map[string]func(t model.Millis) model.Millis{
 		"stops": func(t model.Millis) model.Millis { return min(t, failure) },

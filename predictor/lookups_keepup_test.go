@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // keepUp polls a large cluster whose group is ten seconds behind, and returns in how many polls its log gets a lookup.
@@ -63,6 +64,7 @@ func TestPollsDoNotHideBackdatedRecordsForLong(t *testing.T) {
 }
 
 func TestAWeeksRetentionNeedsALookupEachHour(t *testing.T) {
+	tier.Run(t)
 	const start, hours = 5 * hour, 6
 	for name, c := range map[string]struct {
 		position func(now model.Millis) model.Millis

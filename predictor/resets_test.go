@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // client is a consumer with a fetch buffer, periodic commits and auto.offset.reset.
@@ -171,6 +172,7 @@ func (r *resetRun) wantQuiet() {
 const resetSeeds = 8
 
 func TestSelfResetsAreCountedWithinTwoPolls(t *testing.T) {
+	tier.Run(t)
 	gaps, late := 0, 0
 	limits := map[string]model.Settings{"time": byTime(), "size": settings(-1, 3600*kib, 43*second)}
 	for name, c := range map[string]client{

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // busyLog has a day of retention, one record per second since t=-10 h, and a group at offset 0.
@@ -271,6 +272,7 @@ func TestStaleCommitBelowANewLogStart(t *testing.T) {
 
 // Resets to the log end that are further apart than retention.ms are not a safe commit interval.
 func TestRareResetsAreNotACommitInterval(t *testing.T) {
+	tier.Run(t)
 	s, g := busyLog(t)
 	produced := func(t model.Millis) {
 		s.end = model.Offset((t + 10*hour) / second)

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/kafkalog"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // One file arrives per day under a size limit. The usual idle hours must not lower the expected
@@ -214,6 +215,7 @@ func (d *trafficRun) applyLocalRetention(p *model.Partition, now model.Instant) 
 // The loss of a stopped group is forecast to within a fifth of the time left, and nothing is
 // deleted before the floor.
 func TestTrafficPatternsOverDays(t *testing.T) {
+	tier.Run(t)
 	const size = model.Bytes(1e9)
 	limited := func(age model.Millis, limit, segment model.Bytes) model.Settings {
 		s := settings(age, limit, 7*day)

@@ -16,6 +16,7 @@ import (
 	"kafka-retention-exporter/connection/certstore"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/kfaketest"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 const stores = "../../connection/certstore/testdata/"
@@ -181,6 +182,7 @@ const (
 )
 
 func TestBrokerVerification(t *testing.T) {
+	tier.Run(t)
 	broker := tlsBroker(t)
 	for name, c := range map[string]struct {
 		properties, serverName string

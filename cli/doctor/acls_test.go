@@ -17,6 +17,7 @@ import (
 	"kafka-retention-exporter/connection/acl"
 	"kafka-retention-exporter/connection/diagnosis"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 var requiredACLs = []acl.ACL{acl.DescribeTopics, acl.DescribeGroups, acl.DescribeCluster, acl.TopicConfigs, acl.ClusterConfigs}
@@ -50,6 +51,7 @@ func securedCluster(t *testing.T, rules []kfake.ACL) Config {
 }
 
 func TestMissingACLs(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	type testCase struct {
 		withheld []acl.ACL
@@ -113,6 +115,7 @@ func TestMissingACLs(t *testing.T) {
 }
 
 func TestNewTopicIsNotTakenForHidden(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	cluster, c := newCluster(t)
 	respond(cluster, kmsg.DescribeLogDirs, func(r *kmsg.DescribeLogDirsResponse) {

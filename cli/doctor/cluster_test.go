@@ -11,6 +11,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestPlatformLimitsAndPollProblems(t *testing.T) {
@@ -35,6 +36,7 @@ func TestPlatformLimitsAndPollProblems(t *testing.T) {
 }
 
 func TestASidecarSaysWhoseFilesItHasRead(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	logDirOf := func(cluster string) []string {
 		dir := t.TempDir()

@@ -22,6 +22,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/connection/diagnosis"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // faultCase is a configuration with exactly one fault.
@@ -141,6 +142,7 @@ func TestLoginFaults(t *testing.T) {
 }
 
 func TestOneWorkingBootstrapAddressIsEnough(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	id := newIdentity(t, "monitor", time.Hour)
 	_, c := newCluster(t, kfake.TLS(&tls.Config{Certificates: []tls.Certificate{id.pair}, ClientAuth: tls.RequireAnyClientCert}))

@@ -21,6 +21,7 @@ import (
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/test/helpers/fakebroker"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -95,6 +96,7 @@ func (s *protectSetup) forbidWrites() {
 }
 
 func TestPolicy(t *testing.T) {
+	tier.Run(t)
 	type testCase struct {
 		prepare func(*protectSetup)
 		faults  string // the status and cause of each
@@ -203,6 +205,7 @@ func TestPolicy(t *testing.T) {
 }
 
 func TestStateTopicWithOneReplica(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	s := newProtectSetup(t, fakebroker.Options{Brokers: 3})
 	ops, err := kafkatest.NewOps(s.Addresses())
@@ -216,6 +219,7 @@ func TestStateTopicWithOneReplica(t *testing.T) {
 }
 
 func TestTooFewBrokersForTransactions(t *testing.T) {
+	tier.Run(t)
 	t.Parallel()
 	for replicas, want := range map[string]string{"1": "", "3": "failed state_topic"} {
 		s := newProtectSetup(t, fakebroker.Options{Configs: map[string]string{"transaction.state.log.replication.factor": replicas}})

@@ -11,6 +11,7 @@ import (
 
 	"kafka-retention-exporter/collector/disk"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // describeSegments formats the segments of or-ders-3, or the problems if it is unreadable.
@@ -151,6 +152,7 @@ func TestLastBlockAvoidsTheOffsetIndex(t *testing.T) {
 // The two may differ only if earlier batches or the offset index are corrupt. The last block then
 // yields the timestamp that the broker would load.
 func TestLastBlockAgreesWithOffsetIndex(t *testing.T) {
+	tier.Run(t)
 	const reads = 600
 	d, saved, only := newLogDir(t), 0, 0
 	for seed := range int64(reads) {

@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
+	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -333,6 +334,7 @@ func playStorm(t *testing.T, groups int) (cost stormCost) {
 }
 
 func TestTheLimitsHoldFor65000AlertingGroups(t *testing.T) {
+	tier.Run(t)
 	small, large := playStorm(t, 6500), playStorm(t, 65_000)
 	if large.allocated > 10*small.allocated {
 		t.Errorf("ten times the groups allocate %d bytes in place of %d", large.allocated, small.allocated)

@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
+	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
@@ -91,6 +92,7 @@ func TestAnEntryHasOneLineForAllTopics(t *testing.T) {
 }
 
 func TestAStormIsCappedWithThePagesFirst(t *testing.T) {
+	tier.Run(t)
 	const groups, pages = 10_000, 250
 	verdicts := make([]verdict.Verdict, groups)
 	for i := range verdicts {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/test/backtest/score"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func smallRun(out io.Writer) options {
@@ -15,6 +16,7 @@ func smallRun(out io.Writer) options {
 }
 
 func TestRunIsDeterministic(t *testing.T) {
+	tier.Run(t)
 	var first, second strings.Builder
 	for _, out := range []*strings.Builder{&first, &second} {
 		if err := run(smallRun(out)); err != nil {
@@ -51,6 +53,7 @@ func TestReplay(t *testing.T) {
 }
 
 func TestFloorsOnlyRun(t *testing.T) {
+	tier.Run(t)
 	file := filepath.Join(t.TempDir(), "report.md")
 	s := smallRun(io.Discard)
 	s.report, s.families = file, "^(size|stop)$"

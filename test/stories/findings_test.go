@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/test/stories/player"
 )
 
@@ -27,6 +28,7 @@ func shortFindings(t *testing.T, text string) (found []advice.Finding, isOpen bo
 }
 
 func TestAnIncidentIsNoFinding(t *testing.T) {
+	tier.Run(t)
 	const cluster = "topic orders retention.ms=2h segment.ms=10m\ngroup billing orders\ndisks\n10m stop billing\n"
 	for name, incident := range map[string]string{
 		"a warning":    "1h30m read billing 20\n3h end\n",

@@ -11,10 +11,12 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/test/stories/player"
 )
 
 func TestTheStorySaysWhoIsNeeded(t *testing.T) {
+	tier.Run(t)
 	const policy = "policy [{topic: orders, group: billing, max_retention_ms: 14d, max_duration: 1d}]\n"
 	for _, test := range []struct {
 		group, commands string
@@ -102,6 +104,7 @@ func guessIn(file string, node ast.Node) string {
 
 // The judge must refuse an exporter that lists nothing, also where the product guesses that a group has stopped for good.
 func TestTheJudgeWantsTheLossOfEachNeededGroup(t *testing.T) {
+	tier.Run(t)
 	const cluster = "topic orders retention.ms=1h segment.ms=10m\ntopic refunds\n"
 	for name, commands := range map[string]string{
 		"stopped":   "group billing orders\n1m stop billing\n",

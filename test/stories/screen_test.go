@@ -9,12 +9,14 @@ import (
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/test/stories/judges"
 	"kafka-retention-exporter/test/stories/player"
 )
 
 // A third of the topics have lost records, a third page, and a third warn.
 func TestAGroupOnManyTopicsFitsOnAScreen(t *testing.T) {
+	tier.Run(t)
 	const topics, oneScreen = 150, 40
 	var script strings.Builder
 	script.WriteString("poll 5m\ndisks\n")

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/test/stories/judges"
 	"kafka-retention-exporter/test/stories/player"
 	"kafka-retention-exporter/verdict"
@@ -31,6 +32,7 @@ func followApp(t *testing.T, text string, from model.Millis, check func(*player.
 }
 
 func TestTrend(t *testing.T) {
+	tier.Run(t)
 	const app = "topic orders partitions=2; group app orders; overrides [{group: app, max_lag: 15m}]; "
 	const overtaken = "topic orders retention.ms=1h segment.ms=10m; group app orders"
 	const inTurns = "topic orders partitions=4; group app orders; 1h stop app; 2h turns app 2m; "

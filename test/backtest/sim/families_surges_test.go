@@ -4,9 +4,11 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/test/backtest/score"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestASurgeEndsInALossThatIsDueAPage(t *testing.T) {
+	tier.Run(t)
 	const episodes = 4
 	scores := score.New(short.Seed)
 	for _, f := range surges() {

@@ -52,6 +52,7 @@ func TestCheckTimingIsLearnedFromNeighbours(t *testing.T) {
 
 // Check times must be on the broker's clock despite the skew, also after a restart.
 func TestClockSkewIsLearned(t *testing.T) {
+	tier.Run(t)
 	for _, off := range []model.Millis{-50 * second, -25 * second, 25 * second, 50 * second} {
 		p := Draw(family(t, "healthy"), Options{Seed: 3}, 0)
 		p.Exporter = Exporter{Poll: p.Exporter.Poll, Jitter: p.Exporter.Jitter, Takes: p.Exporter.Takes, Skew: off, Remember: true}

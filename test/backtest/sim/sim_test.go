@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/backtest/track"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 var short = Options{Seed: 7, Short: true}
@@ -39,6 +40,7 @@ func TestEpisodeIsDeterministic(t *testing.T) {
 }
 
 func TestForecastsDoNotKnowTheFuture(t *testing.T) {
+	tier.Run(t)
 	for _, name := range []string{"time", "size", "both", "daily", "slow_0.8", "missed_polls"} {
 		f := family(t, name)
 		as, changed := Draw(f, short, 5), Draw(f, short, 5)

@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/nearness"
 	"kafka-retention-exporter/test/helpers/reporttest"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestGroupsThatKeepUpCostOneLookupAtStartUp(t *testing.T) {
@@ -75,6 +76,7 @@ func TestUrgentPartitionsComeFirstAndNoneStarves(t *testing.T) {
 
 // Each incident runs with and without deferral, from the first poll and after a calm start.
 func TestDeferredLookupsChangeNoVerdict(t *testing.T) {
+	tier.Run(t)
 	stoppedAt := func(c *scripted, lag func(partition int) model.Millis) {
 		began := c.elapsed()
 		c.lag = func(_, partition int) model.Millis { return lag(partition) + c.elapsed() - began }

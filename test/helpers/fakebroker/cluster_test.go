@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/fakebroker"
 	"kafka-retention-exporter/test/helpers/kafkalog"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 var orders = model.PartitionKey{Topic: "orders"}
@@ -70,6 +71,7 @@ func client(t *testing.T, c *fakebroker.Cluster, more ...kgo.Opt) *kgo.Client {
 }
 
 func TestOldestRecordAgeFollowsSawtooth(t *testing.T) {
+	tier.Run(t)
 	o := fakebroker.Options{Brokers: 3, CheckInterval: 5 * time.Minute, CheckTiming: 77 * time.Second}
 	inBubble(t, o, func(t *testing.T, c *fakebroker.Cluster) {
 		must(t, c.CreateTopic(t.Context(), "orders", 1, map[string]string{"retention.ms": "21600000", "segment.ms": "3600000"}))

@@ -24,6 +24,7 @@ import (
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/invariants"
 	"kafka-retention-exporter/test/helpers/ruletest"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // byLevel is what each level means in each output. The unknown pairs here have been so for long enough to warn.
@@ -43,6 +44,7 @@ func (s scenario) at(minute int) verdict {
 }
 
 func TestAllOutputsAgreeOnEveryKindOfPair(t *testing.T) {
+	tier.Run(t)
 	for name, shape := range map[string]exporter.Shape{
 		"full":                      {Detail: metrics.Full},
 		"summary":                   {Detail: metrics.Summary},

@@ -11,7 +11,6 @@ import (
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/test/helpers/sim"
-	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -30,7 +29,6 @@ func (s *incident) overwrite(values map[string][]byte) {
 }
 
 func TestOneLargeBatchIsNoRate(t *testing.T) {
-	tier.Run(t)
 	s := newIncident(t, sim.Scale{Retention: day, Poll: 30 * second, Tick: 30 * second, Check: 5 * minute, Segment: hour, Configs: minute, Rate: 0.1}, nil)
 	payments, ledger := s.twoTopics()
 	s.Set(payments, ms, topicconfig.Setting{})
@@ -50,7 +48,6 @@ func TestOneLargeBatchIsNoRate(t *testing.T) {
 
 // An empty partition gets its first records during an extension, shortly before the next raise. Its log is too young for a sustained rate.
 func TestYoungLogCountsOnlyWhileItGrows(t *testing.T) {
-	tier.Run(t)
 	for name, keepsGrowing := range map[string]bool{"one batch": false, "a lasting rate": true} {
 		t.Run(name, func(t *testing.T) {
 			s := newIncident(t, sim.Scale{Retention: day, Poll: 30 * second, Tick: 30 * second, Check: 5 * minute, Segment: hour, Configs: minute, Rate: 0.1}, nil)

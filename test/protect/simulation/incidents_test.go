@@ -10,7 +10,6 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/test/helpers/sim"
-	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -58,7 +57,6 @@ func TestSlowGroup(t *testing.T) {
 }
 
 func TestSurge(t *testing.T) {
-	tier.Run(t)
 	for _, from := range []model.Millis{20 * second, 60 * second, 100 * second, 195 * second} {
 		t.Run(fmt.Sprint("from ", from.Duration()), func(t *testing.T) {
 			s := newIncident(t, seconds, bySize)
@@ -105,7 +103,6 @@ func TestDefaultRaisedAboveOurs(t *testing.T) {
 }
 
 func TestGroupNeverReturns(t *testing.T) {
-	tier.Run(t)
 	eachLimit(t, func(s *incident) {
 		s.policy.Rules[0].MaxDuration = 2 * minute
 		s.begin()
@@ -127,7 +124,6 @@ func TestGroupNeverReturns(t *testing.T) {
 }
 
 func TestCap(t *testing.T) {
-	tier.Run(t)
 	eachLimit(t, func(s *incident) {
 		p := s.begin()
 		s.Until(420 * second)
@@ -144,7 +140,6 @@ func TestCap(t *testing.T) {
 }
 
 func TestNewGroupReadsTheSurplus(t *testing.T) {
-	tier.Run(t)
 	eachLimit(t, func(s *incident) {
 		s.begin()
 		s.Until(185 * second)
@@ -185,7 +180,6 @@ func TestToolReverts(t *testing.T) {
 
 // Each run kills the controller at the nth call boundary of every step that changes the config.
 func TestKilledAroundEachWrite(t *testing.T) {
-	tier.Run(t)
 	t.Parallel()
 	for n := range 10 { // of the intent, the last read, the change, its check and the result
 		t.Run(fmt.Sprint(n), func(t *testing.T) {

@@ -9,7 +9,6 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/test/helpers/sim"
-	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -18,7 +17,6 @@ var defaults = sim.Scale{Retention: 7 * day, Poll: 15 * minute, Tick: 15 * minut
 
 // The floor of a record is up to segment.ms before its loss. The extension must not be spent by then.
 func TestExtensionCoversTheLoss(t *testing.T) {
-	tier.Run(t)
 	t.Parallel()
 	// The segment that billing stops in is written from 3.5 to 10.5 days, and so is deleted at 17.5.
 	const loss = 17*day + 12*hour
@@ -49,7 +47,6 @@ func TestExtensionCoversTheLoss(t *testing.T) {
 
 // The predictor forgets expired offsets after a day, and at a restart.
 func TestRaisesGoOnWithoutOffsets(t *testing.T) {
-	tier.Run(t)
 	t.Parallel()
 	for _, restartAt := range []model.Millis{0, 7*day + 12*hour} {
 		t.Run(fmt.Sprint("restart at ", restartAt.Duration()), func(t *testing.T) {

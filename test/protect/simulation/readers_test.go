@@ -9,12 +9,10 @@ import (
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/test/helpers/sim"
-	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // TestRandomReaders varies the consumers and what operators do to them, where TestRandomRuns varies the faults.
 func TestRandomReaders(t *testing.T) {
-	tier.Run(t)
 	playSeeds(t, playReaders, []string{
 		string(protect.AtRisk), string(protect.Recovered), string(protect.MaxDuration), recommits, partialRecommits, seenSkips, pagedLosses,
 		earlierValues, defaultRecommits, earlyDeletions,

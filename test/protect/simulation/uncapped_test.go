@@ -7,7 +7,6 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/test/helpers/sim"
-	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -34,7 +33,6 @@ var twoDays = sim.Scale{Retention: cappedLifetime, Poll: 10 * minute, Tick: 5 * 
 // protect, whose limit is at the cap from the start. The group must lose nothing before its twin does, must page in time
 // before a loss, and must not page long before one.
 func TestRandomUncappedLimits(t *testing.T) {
-	tier.Run(t)
 	playSeeds(t, playUncapped, []string{savedByOneLimit, lostByUncapped})
 }
 

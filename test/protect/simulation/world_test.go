@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/internal/namematch"
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -38,6 +39,7 @@ type world struct {
 }
 
 func newWorld(t *testing.T, s sim.Scale) *world {
+	tier.Run(t)
 	w := &world{Cluster: sim.New(s), t: t}
 	w.checker = newChecker(w)
 	w.Configured = w.checker.configured

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // The project owns no domain, repository or registry name. Anyone could register one that it
@@ -43,6 +45,7 @@ func foreignAddresses(text string) (found []string) {
 }
 
 func TestShippedFilesNameNoForeignAddress(t *testing.T) {
+	tier.Run(t)
 	notShipped := regexp.MustCompile(`^(\..+|test|dist|` + program + `)$|(/testdata|_test\.go|\.(png|test|prof|out))$`)
 	must(t, fs.WalkDir(os.DirFS(root), ".", func(path string, entry fs.DirEntry, err error) error {
 		switch skip := notShipped.MatchString(path); {

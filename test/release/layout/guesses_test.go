@@ -8,10 +8,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // Imports cannot show that a guess about a group has crept into the judgement of a lower retention.
 func TestAdviceAndProtectAskOnlyUnreadWhoIsRetired(t *testing.T) {
+	tier.Run(t)
 	guesses := []string{
 		"Retired", "StatusAbandoned", "StatusLeft", "KeptUp", "IfStartedAgain", "IsReader", "IsOfVisitor", "UseOf", "UsedFor",
 		"SeemsAbandoned", "OnlyVisited", "WasReplaced", "HasLeft",
@@ -20,6 +23,7 @@ func TestAdviceAndProtectAskOnlyUnreadWhoIsRetired(t *testing.T) {
 }
 
 func TestAPlanAsksOnlyUnreadWhatAGroupNeeds(t *testing.T) {
+	tier.Run(t)
 	forbidSelectors(t, []string{"Status", "IfStartedAgain", "IsReader"}, "verdict/plan")
 }
 

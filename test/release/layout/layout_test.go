@@ -82,6 +82,7 @@ func productImports(t *testing.T) map[string][]string {
 }
 
 func TestNoFolderImportsALaterOne(t *testing.T) {
+	tier.Run(t)
 	folders := order(t)
 	for pkg, paths := range productImports(t) {
 		if !slices.Contains(folders, folderOf(pkg)) {

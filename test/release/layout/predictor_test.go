@@ -8,9 +8,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestLogsImportNothingAboutGroups(t *testing.T) {
+	tier.Run(t)
 	aboutGroups := []string{
 		"predictor/readers", "predictor/forecast", "predictor/losses", "predictor/remembered",
 		"predictor/remembered", "predictor/internal/consumer", "predictor/internal/expiry",

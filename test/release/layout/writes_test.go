@@ -13,6 +13,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // writer is the package that may write to Kafka.
@@ -68,6 +70,7 @@ func writesOf(t *testing.T, pkg string) (found []string) {
 }
 
 func TestOnlyOnePackageWritesToKafka(t *testing.T) {
+	tier.Run(t)
 	for pkg, paths := range productImports(t) {
 		hasClient := slices.ContainsFunc(paths, func(path string) bool {
 			return within(path, "github.com/twmb", module+"/connection/kafkaconn")

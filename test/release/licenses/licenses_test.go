@@ -86,6 +86,7 @@ func checkProgram(t *testing.T, dir, goos string) error {
 }
 
 func TestBinaryLinksOnlyAllowedLicenses(t *testing.T) {
+	tier.Run(t)
 	for _, goos := range []string{"linux", "darwin"} {
 		if err := checkProgram(t, root, goos); err != nil {
 			t.Errorf("%s: %v", goos, err)

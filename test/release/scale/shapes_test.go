@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/metrics"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // shape is an ordinary way in which groups are spread over topics.
@@ -34,6 +35,7 @@ func defaultJob(tb testing.TB, polls int) job {
 }
 
 func TestEachShapeHasItsWorkload(t *testing.T) {
+	tier.Run(t)
 	for _, s := range shapes {
 		s.size.topics = min(s.size.topics, 20)
 		s.size.readers, s.size.idleReaders = min(s.size.readers, 3), min(s.size.idleReaders, 2)

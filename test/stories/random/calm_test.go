@@ -16,6 +16,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/test/stories/player"
 	"kafka-retention-exporter/verdict"
 )
@@ -33,6 +34,7 @@ func TestCalmTwins(t *testing.T) {
 }
 
 func TestACalmGroupWarnsOfTheExpiryOnAllItsPartitions(t *testing.T) {
+	tier.Run(t)
 	const story = "offsets.retention 6h\ntopic orders partitions=4\ngroup a orders assign lazy\n1h topic orders rate=0\n5h end\n"
 	results, err := resultsOf(story, nil)
 	if err != nil {

@@ -52,6 +52,7 @@ func TestRedpandaSizeIsThatOfTheWholeLog(t *testing.T) {
 }
 
 func TestDisklessRecordIsDueAtItsRetention(t *testing.T) {
+	tier.Run(t)
 	for _, name := range []string{"diskless.enable", "inkless.enable", "ursa.storage.enable"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -92,6 +93,7 @@ func TestCommandsForecastTopicsInObjectStorage(t *testing.T) {
 }
 
 func TestDoctorNamesTheACLBehindEmptyLogDirs(t *testing.T) {
+	tier.Run(t)
 	denied := func(m imitation) imitation {
 		m.deniesLogDirs = true
 		return m
