@@ -28,7 +28,6 @@ const (
 )
 
 func TestRandomRuns(t *testing.T) {
-	tier.Run(t)
 	wanted := []string{
 		string(protect.AtRisk), string(protect.Recovered), string(protect.DefaultRaised), string(protect.MaxDuration),
 		string(protect.LowDiskSpace), string(protect.Released), takeovers, lateRaises, lossyRestores, comparedPages, overwrittenRisk, oldValueRisk,
@@ -41,7 +40,6 @@ func TestRandomRuns(t *testing.T) {
 
 // playSeeds begins at the seed SEED, or 1. Each subtest is named after its seed. Some run must count each of wanted.
 func playSeeds(t *testing.T, play func(*testing.T, uint64) *world, wanted []string) {
-	tier.Run(t)
 	first, runs := uint64(1), uint64(quickRuns)
 	if tier.IsFull() {
 		runs = fullRuns
@@ -82,7 +80,6 @@ func playSeeds(t *testing.T, play func(*testing.T, uint64) *world, wanted []stri
 }
 
 func TestRunsRepeat(t *testing.T) {
-	tier.Run(t)
 	t.Parallel()
 	if !slices.Equal(playRandom(t, 1).Trace, playRandom(t, 1).Trace) {
 		t.Error("two runs with one seed differ")
