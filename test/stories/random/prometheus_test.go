@@ -34,7 +34,7 @@ const scrapeInterval = 30 * sim.Second
 // These folders each have a rule file and an Alertmanager file.
 const (
 	presentFiles  = "../../../alerts"
-	releasedFiles = "testdata/0.14.0"
+	releasedFiles = "testdata/0.15.0"
 )
 
 // scrapes has the samples of each series, by the number of the scrape. Time 0 of the story is Unix time 0.

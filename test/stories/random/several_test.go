@@ -22,7 +22,7 @@ import (
 )
 
 // TestGroupPagesWheneverItsTopicsWould compares the pages about a group with those about each of its topics, under the rules and
-// the inhibit rules of 0.14.0 and under the present ones.
+// the inhibit rules of 0.15.0 and under the present ones.
 func TestGroupPagesWheneverItsTopicsWould(t *testing.T) {
 	var compared, withoutMessage atomic.Int64
 	judgeSeeds(t, seeds{quick: 2, long: 200, all: 200}, func(seed uint64) judgement {

@@ -19,6 +19,9 @@ route:
         # That a rollback has become safe does not wait for the next day.
         - matchers: [alertname = "KafkaRetentionRaised"]
           group_interval: 1h
+    # This cluster never pages, not even if its exporter is down.
+    - matchers: [alertname =~ "KafkaRetention.+", severity = "critical", kafka_cluster = "staging"]
+      receiver: chat
     # All pages of a consumer group are one incident.
     - matchers: [alertname =~ "KafkaRetention.+", severity = "critical"]
       receiver: pager

@@ -391,7 +391,7 @@ groups:
           <<: &group_annotations
             # A message begins with a headline, such as "It has stopped, and will lose records of this topic."
             # The title is that sentence with the names and the time left. It is empty if there is no headline.
-            # For several topics it has their number, which the next sentence gives.
+            # For several topics it has their number, which a later sentence gives, and the time is that of the first.
             title: |-
               {{ $group := reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup -}}
               {{ $topic := or $labels.topic "its topics" -}}
@@ -405,6 +405,7 @@ groups:
                 {{- if eq $labels.severity "critical" }} page{{ else }} warning{{ end }} about {{ $topic }} is ending
               {{- else if $headline }}{{ $group }}{{ reReplaceAll "this topic" $topic $headline }}
                 {{- $left := humanizeDuration $value | reReplaceAll `^(\d+[dhm])( [1-9]\d*[hm])?.*` "$1$2" }}
+                {{- if and (lt $value 1e9) (match `^[\d,]+ topics$` $topic) }}, on the first{{ end }}
                 {{- if lt $value 60.0 }} at any time{{ else if lt $value 1e9 }} in
                 {{- if match `has at most that` (or $labels.message "") }} at most{{ end }} {{ $left }}{{ end }}
               {{- end }}
