@@ -66,7 +66,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: exporter
-          image: registry.example.com/kafka-retention-exporter:0.15.0 # placeholder: build it from the Dockerfile
+          image: registry.example.com/kafka-retention-exporter:0.16.0 # placeholder: build it from the Dockerfile
           args:
             - --config.file=/etc/kafka-retention-exporter/config.yml
           ports:

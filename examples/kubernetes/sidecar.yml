@@ -122,7 +122,7 @@ spec:
               mountPath: /run/kafka
         # Not an init container: the broker starts even if this image cannot be pulled.
         - name: exporter
-          image: registry.example.com/kafka-retention-exporter:0.15.0 # placeholder: build it from the Dockerfile
+          image: registry.example.com/kafka-retention-exporter:0.16.0 # placeholder: build it from the Dockerfile
           args:
             - supervise
             - --kafka.brokers=localhost:9092
