@@ -38,6 +38,9 @@ type Cluster struct {
 	Topics           []*Topic
 	Consumers        []*Consumer
 	OffsetsRetention model.Millis
+	// SegmentBytes and Policy are the brokers' defaults. Call Reload for each topic after a change to them or to Segment.
+	SegmentBytes model.Bytes
+	Policy       model.Policy
 	// Configured, if set, is called after each config change of a topic.
 	Configured func(*Topic)
 
@@ -59,18 +62,19 @@ type Broker struct {
 
 // Topic has the configs that it has had, the latest last.
 type Topic struct {
-	Name    string
-	Rate    float64 // records per second and partition
-	Segment model.Millis
-	// SegmentBytes, if positive, replaces Kafka's default segment.bytes.
-	SegmentBytes model.Bytes
+	Name string
+	Rate float64 // records per second and partition
+	// Segment, SegmentBytes, Policy and DeleteRetention override segment.ms, segment.bytes, cleanup.policy and
+	// delete.retention.ms, unless they are 0. Nothing is ever compacted.
+	Segment         model.Millis
+	SegmentBytes    model.Bytes
+	Policy          model.Policy
+	DeleteRetention model.Millis
 	// RecordSize, if positive, replaces RecordBytes for new records.
 	RecordSize model.Bytes
 	Jitter     model.Millis // Jitter is segment.jitter.ms.
 	// Delay is how old a record's timestamp is on arrival. It is negative if the producer's clock is fast.
 	Delay model.Millis
-	// DeleteRetention, if positive, is delete.retention.ms of a compacted topic. Nothing is ever compacted.
-	DeleteRetention model.Millis
 	// Transactional is set if a transaction marker follows each batch.
 	Transactional bool
 	// Producers is how many transactional producers write each batch together, each with its own marker. 0 means one.
@@ -118,6 +122,7 @@ type batch struct {
 func New(s Scale) *Cluster {
 	c := &Cluster{
 		Scale: s, Now: Epoch.Add(-s.Retention * 3 / 2), OffsetsRetention: 100 * Day,
+		SegmentBytes: model.DefaultSettings().SegmentBytes, Policy: model.PolicyDelete,
 		defaults: Overrides{topicconfig.RetentionMs: int64(s.Retention), topicconfig.RetentionBytes: topicconfig.Unlimited},
 	}
 	for id := range model.BrokerID(brokerCount) {
@@ -136,9 +141,9 @@ func (c *Cluster) Topic(name string) *Topic {
 	return nil
 }
 
-// AddTopic creates a topic with two replicas of each partition, and the Rate and Segment of the cluster.
+// AddTopic creates a topic with two replicas of each partition, and the Rate of the cluster.
 func (c *Cluster) AddTopic(name string, partitions int, overrides Overrides) *Topic {
-	t := &Topic{Name: name, Rate: c.Rate, Segment: c.Segment}
+	t := &Topic{Name: name, Rate: c.Rate}
 	for i := range partitions {
 		first := len(c.Topics) + i
 		t.Partitions = append(t.Partitions, &Partition{
@@ -184,6 +189,19 @@ func (c *Cluster) Create(t *Topic, overrides Overrides) {
 		p.batches, p.markers, p.follower = nil, nil, nil
 	}
 	c.configure(t, Version{ID: model.TopicID{1, c.created}, Overrides: overrides, Original: overrides, Foreign: true})
+}
+
+// DeleteTopic removes a topic with its records, its consumers and their offsets. Those still say what they had read.
+func (c *Cluster) DeleteTopic(t *Topic) error {
+	c.Logf("%s is deleted", t.Name)
+	c.Topics = slices.DeleteFunc(slices.Clone(c.Topics), func(other *Topic) bool { return other == t })
+	c.Consumers = slices.DeleteFunc(slices.Clone(c.Consumers), func(consumer *Consumer) bool { return consumer.Topic == t })
+	for _, p := range t.Partitions {
+		if err := p.Log.RaiseStart(p.Log.End()); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // work produces and consumes for one tick.

@@ -81,7 +81,11 @@ func (c *Collector) LookUp(_ context.Context, now func() model.Instant, batch []
 		return nil, nil
 	}
 	for _, q := range batch {
-		p := c.Cluster.Topic(q.Key.Topic).Partitions[q.Key.Partition]
+		t := c.Cluster.Topic(q.Key.Topic)
+		if t == nil { // It was deleted since the last poll.
+			continue
+		}
+		p := t.Partitions[q.Key.Partition]
 		out = append(out, model.LookupResult{TimestampLookup: q, OffsetAndTimestamp: p.firstSince(c.logOf(p), q.At), Asked: now()})
 	}
 	return out, nil

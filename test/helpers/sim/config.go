@@ -10,6 +10,9 @@ import (
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
+// DefaultDeleteRetention is Kafka's default of delete.retention.ms.
+const DefaultDeleteRetention = Day
+
 // Overrides are the limits that are set on a topic. A missing one is inherited.
 type Overrides map[topicconfig.Key]int64
 
@@ -70,10 +73,10 @@ func (c *Cluster) Settings(t *Topic, v *Version, overrides Overrides) model.Sett
 	age, size := v.Setting(overrides, topicconfig.RetentionMs), v.Setting(overrides, topicconfig.RetentionBytes)
 	s.RetentionMs, s.RetentionMsSource = model.Millis(age.Value), age.Source
 	s.RetentionBytes, s.RetentionBytesSource = model.Bytes(size.Value), size.Source
-	s.SegmentMs, s.SegmentJitterMs, s.FileDeleteDelay = t.Segment, t.Jitter, c.Check
-	s.SegmentBytes = cmp.Or(t.SegmentBytes, s.SegmentBytes)
-	if t.DeleteRetention > 0 {
-		s.Policy, s.DeleteRetentionMs = model.PolicyCompact, model.Known(t.DeleteRetention)
+	s.SegmentMs, s.SegmentJitterMs, s.FileDeleteDelay = cmp.Or(t.Segment, c.Segment), t.Jitter, c.Check
+	s.SegmentBytes, s.Policy = cmp.Or(t.SegmentBytes, c.SegmentBytes), cmp.Or(t.Policy, c.Policy)
+	if s.Policy.Compacts() {
+		s.DeleteRetentionMs = model.Known(cmp.Or(t.DeleteRetention, DefaultDeleteRetention))
 	}
 	return s
 }

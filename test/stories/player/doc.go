@@ -7,10 +7,14 @@
 //
 //	topic NAME [KEY=VALUE...]     creates or changes a topic: partitions, rate (records a second on each partition,
 //	                              1 by default), retention.ms (7d), retention.bytes, segment.ms (7d), segment.bytes (1GiB),
-//	                              delete.retention.ms (which makes it compacted), delay (the age of a timestamp on
-//	                              arrival), ahead (how fast the producer's clock is) and quiet (the partition that gets
+//	                              cleanup.policy (delete), delete.retention.ms (1d; with it, a new topic is compacted), delay (the age of a
+//	                              timestamp on arrival), ahead (how fast the producer's clock is) and quiet (the partition that gets
 //	                              no records). With transactional, a marker follows each batch, or N with transactional=N.
-//	                              A record has 500 bytes, or those of size. With segment.jitter.ms, each replica has its own segments
+//	                              A record has 500 bytes, or those of size. With segment.jitter.ms, each replica has its own segments.
+//	                              The value default removes the override of a retention, segment or cleanup config
+//	defaults KEY=VALUE...         sets the brokers' defaults of retention.ms, retention.bytes, segment.ms, segment.bytes
+//	                              and cleanup.policy
+//	delete-topic TOPIC            deletes a topic, and ends its consumers
 //	failover TOPIC                makes its followers lead
 //	reassign TOPIC                copies it to new replicas, which then lead
 //	notice GROUP[/TOPIC]          makes it find the partitions that were added since it began

@@ -120,6 +120,8 @@ var Commands = map[string]struct {
 	Run       func(s *Story, args []string) error
 }{
 	"topic":             {1, (*Story).topic},
+	"defaults":          {1, (*Story).setDefaults},
+	"delete-topic":      {1, (*Story).deleteTopic},
 	"offsets.retention": {1, (*Story).offsetsRetention},
 	"group":             {2, (*Story).group},
 	"read":              {2, onConsumers((*Story).read)},

@@ -26,12 +26,21 @@ func (s *Story) topic(args []string) (err error) {
 	t := s.Topic(args[0])
 	if t == nil {
 		t = s.AddTopic(args[0], partitions, sim.Overrides{})
+		if settings["delete.retention.ms"] != "" {
+			t.Policy = model.PolicyCompact // Its cleanup.policy, if it has one, follows below.
+		}
 	}
 	for len(t.Partitions) < partitions {
 		s.AddPartition(t)
 	}
 	limits := sim.Overrides{}
 	for key, value := range settings {
+		if value == Inherited {
+			if err := s.removeOverride(t, key); err != nil {
+				return err
+			}
+			continue
+		}
 		switch key {
 		case "partitions":
 		case "rate":
@@ -58,6 +67,8 @@ func (s *Story) topic(args []string) (err error) {
 			t.Delay = -t.Delay
 		case "delete.retention.ms":
 			t.DeleteRetention, err = ParseDuration(value)
+		case "cleanup.policy":
+			t.Policy, err = parsePolicy(value)
 		case "transactional":
 			t.Transactional = true
 			t.Producers, err = input.Count(cmp.Or(value, "1"))
@@ -81,6 +92,75 @@ func (s *Story) topic(args []string) (err error) {
 	}
 	s.Reload(t)
 	return nil
+}
+
+// Inherited is the value that removes an override.
+const Inherited = "default"
+
+func (s *Story) removeOverride(t *sim.Topic, key string) error {
+	switch key {
+	case "segment.ms":
+		t.Segment = 0
+	case "segment.bytes":
+		t.SegmentBytes = 0
+	case "cleanup.policy":
+		t.Policy = 0
+	case "delete.retention.ms":
+		t.DeleteRetention = 0
+	case string(topicconfig.RetentionMs), string(topicconfig.RetentionBytes):
+		s.Set(t, topicconfig.Key(key), topicconfig.Setting{Source: model.SourceBrokerDefault})
+	default:
+		return fmt.Errorf("%s has no default", key)
+	}
+	return nil
+}
+
+func parsePolicy(text string) (model.Policy, error) {
+	policy, isValid := model.ParsePolicy(text)
+	if !isValid {
+		return 0, fmt.Errorf("unknown cleanup.policy %q", text)
+	}
+	return policy, nil
+}
+
+// setDefaults changes the configs of all brokers. Its keys are those of the topic configs that inherit them.
+func (s *Story) setDefaults(args []string) (err error) {
+	for _, setting := range args {
+		var number int64
+		switch key, value, _ := strings.Cut(setting, "="); key {
+		case "segment.ms":
+			s.Segment, err = ParseDuration(value)
+		case "segment.bytes":
+			number, err = input.Size(value)
+			s.SegmentBytes = model.Bytes(number)
+		case "cleanup.policy":
+			s.Policy, err = parsePolicy(value)
+		case string(topicconfig.RetentionMs):
+			number, err = input.Millis(value)
+			s.SetDefault(topicconfig.RetentionMs, number)
+		case string(topicconfig.RetentionBytes):
+			number, err = input.Size(value)
+			s.SetDefault(topicconfig.RetentionBytes, number)
+		default:
+			err = fmt.Errorf("unknown key %q", key)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for _, t := range s.Topics {
+		s.Reload(t)
+	}
+	return nil
+}
+
+func (s *Story) deleteTopic(args []string) error {
+	t := s.Topic(args[0])
+	if t == nil {
+		return fmt.Errorf("there is no topic %q", args[0])
+	}
+	clear(s.Out.floors) // A floor holds only for retention.
+	return s.DeleteTopic(t)
 }
 
 func (s *Story) recreate(args []string) error {
