@@ -12,16 +12,25 @@ import (
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
+// These values of a Change stand for what the topic would inherit from the brokers.
+const (
+	Default        = "default"  // The override is removed.
+	PerhapsDefault = "default?" // The override may be removed or kept, so the worse outcome counts.
+)
+
 // Change is a proposed topic config change. Create it with ParseChange.
 type Change struct {
 	Name, Value string
+	// IsInherited is set if the change removes an override, and Value is what the topic then inherits.
+	IsInherited bool
 	apply       func(*model.Settings)
 }
 
 // ChangeNames returns the topic configs that a Change can set.
-func ChangeNames() []string {
-	return []string{"retention.ms", "retention.bytes", "segment.ms", "segment.bytes", "cleanup.policy", "file.delete.delay.ms", "message.timestamp.type"}
-}
+func ChangeNames() []string { return model.DeletionConfigs() }
+
+// Removes reports whether the change removes an override, and the inherited value is yet to be looked up.
+func (c Change) Removes() bool { return c.Value == Default || c.Value == PerhapsDefault }
 
 // ParseChange parses "name=value" as kafka-configs.sh takes it, for one of [ChangeNames]. It rejects
 // values that no broker accepts (LogConfig).
@@ -35,13 +44,34 @@ func ParseChange(text string) (Change, error) {
 	if err != nil {
 		return Change{}, fmt.Errorf("invalid config change %q: %w", text, err)
 	}
-	return Change{name, value, apply}, nil
+	return Change{Name: name, Value: value, apply: apply}, nil
 }
 
 // String returns "name=value".
 func (c Change) String() string { return c.Name + "=" + c.Value }
 
+// numericConfigs has the values that brokers accept for each config, and how it changes the settings.
+var numericConfigs = map[string]struct {
+	least, most int64
+	apply       func(*model.Settings, int64)
+}{
+	"retention.ms": {-1, math.MaxInt64, func(s *model.Settings, n int64) {
+		s.RetentionMs, s.RetentionMsSource = model.Millis(n), model.SourceTopic
+	}},
+	"retention.bytes": {math.MinInt64, math.MaxInt64, func(s *model.Settings, n int64) {
+		s.RetentionBytes, s.RetentionBytesSource = model.Bytes(n), model.SourceTopic
+	}},
+	"segment.bytes":         {14, math.MaxInt32, func(s *model.Settings, n int64) { s.SegmentBytes = model.Bytes(n) }},
+	"segment.ms":            {1, math.MaxInt64, func(s *model.Settings, n int64) { s.SegmentMs = model.Millis(n) }},
+	"file.delete.delay.ms":  {0, math.MaxInt64, func(s *model.Settings, n int64) { s.FileDeleteDelay = model.Millis(n) }},
+	"delete.retention.ms":   {0, math.MaxInt64, func(s *model.Settings, n int64) { s.DeleteRetentionMs = model.Known(model.Millis(n)) }},
+	"min.compaction.lag.ms": {0, math.MaxInt64, func(s *model.Settings, n int64) { s.MinCompactionLagMs = model.Millis(n) }},
+}
+
 func setter(name, value string) (func(*model.Settings), error) {
+	if (Change{Value: value}).Removes() && slices.Contains(ChangeNames(), name) {
+		return func(*model.Settings) {}, nil
+	}
 	if name == "cleanup.policy" {
 		policy, ok := model.ParsePolicy(strings.Trim(value, "[]"))
 		if !ok {
@@ -50,26 +80,14 @@ func setter(name, value string) (func(*model.Settings), error) {
 		return func(s *model.Settings) { s.Policy = policy }, nil
 	}
 	if name == "message.timestamp.type" {
-		if value != model.CreateTime.String() && value != model.LogAppendTime.String() {
-			return nil, errors.New("want CreateTime or LogAppendTime")
+		for _, timestampType := range []model.TimestampType{model.CreateTime, model.LogAppendTime} {
+			if value == timestampType.String() {
+				return func(s *model.Settings) { s.TimestampType = timestampType }, nil
+			}
 		}
-		return func(*model.Settings) {}, nil // the records in the log keep their timestamps
+		return nil, errors.New("want CreateTime or LogAppendTime")
 	}
-	limits := map[string]struct {
-		least, most int64
-		apply       func(*model.Settings, int64)
-	}{
-		"retention.ms": {-1, math.MaxInt64, func(s *model.Settings, n int64) {
-			s.RetentionMs, s.RetentionMsSource = model.Millis(n), model.SourceTopic
-		}},
-		"retention.bytes": {math.MinInt64, math.MaxInt64, func(s *model.Settings, n int64) {
-			s.RetentionBytes, s.RetentionBytesSource = model.Bytes(n), model.SourceTopic
-		}},
-		"segment.bytes":        {14, math.MaxInt32, func(s *model.Settings, n int64) { s.SegmentBytes = model.Bytes(n) }},
-		"segment.ms":           {1, math.MaxInt64, func(s *model.Settings, n int64) { s.SegmentMs = model.Millis(n) }},
-		"file.delete.delay.ms": {0, math.MaxInt64, func(s *model.Settings, n int64) { s.FileDeleteDelay = model.Millis(n) }},
-	}
-	limit, ok := limits[name]
+	limit, ok := numericConfigs[name]
 	if !ok {
 		return nil, fmt.Errorf("unsupported config %s: want one of %s", name, strings.Join(ChangeNames(), ", "))
 	}

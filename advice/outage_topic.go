@@ -88,7 +88,7 @@ func (z *sizing) fit(s *model.Snapshot, now model.Instant) TopicFit {
 	if len(out.Readers) > 0 {
 		settings, _ := z.topic.settings()
 		survives, _ := survivedOutage(z.known, z.present, settings, z.usual)
-		tombstonesLast, hasTombstones := settings.DeleteRetentionMs.Get()
+		tombstonesLast, hasTombstones := settings.TombstonesKept().Get()
 		out.Survives, z.losesTombstones = model.Known(survives), hasTombstones && tombstonesLast-z.usual.Age < z.Outage
 	}
 	z.judgement = z.known.Judge(z.present, readers.Outage(z.Outage))

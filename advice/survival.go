@@ -24,7 +24,7 @@ type ReaderFit struct {
 // survivedOutage returns the outage after which a reader with some lag misses records or tombstones, and the config that ends it.
 func survivedOutage(t readers.Topic, limits topicconfig.Limits, s model.Settings, lag topicconfig.Limits) (_ model.Millis, limitedBy string) {
 	records, rule := t.Survives(limits, lag)
-	if kept, compacts := s.DeleteRetentionMs.Get(); compacts && kept-lag.Age < records {
+	if kept, compacts := s.TombstonesKept().Get(); compacts && kept-lag.Age < records {
 		return max(0, kept-lag.Age), "delete.retention.ms"
 	}
 	if rule == model.RuleSize {

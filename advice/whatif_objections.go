@@ -68,7 +68,7 @@ func loweringOf(topic string, logs []changedLog, habits readers.Topic, forecasts
 	}
 	for _, l := range logs {
 		q.Present, q.Lower = q.Present.Longest(activeLimits(l.Settings)), q.Lower.Shortest(activeLimits(l.proposed))
-		q.Compacts = q.Compacts || l.switchesCompactionOn()
+		q.OtherwiseSooner = q.OtherwiseSooner || l.switchesCompactionOn()
 	}
 	if !slices.ContainsFunc(logs, changedLog.keepsLess) {
 		q.Present = q.Lower // Brokers with different defaults do not make a change a lower one.
@@ -100,12 +100,12 @@ func (out *Outcome) decide(all objection.List, accepted []string) {
 	}
 }
 
-// groupAgainst returns a group whose unread records or skips speak against some limits, or "". It leaves out the habits.
-func groupAgainst(p *lowering.Poll, q lowering.Question, lower topicconfig.Limits, accepted []string) string {
-	q.Lower, q.Compacts, q.Remarks, q.Found = lower, false, nil, nil
+// groupAgainst returns a group whose unread records or skips speak against some limits. It leaves out the habits.
+func groupAgainst(p *lowering.Poll, q lowering.Question, lower topicconfig.Limits, accepted []string) (group string, found bool) {
+	q.Lower, q.OtherwiseSooner, q.Remarks, q.Found = lower, false, nil, nil
 	remaining, _ := lowering.Judge(p, q).Accepting(accepted)
 	if i := slices.IndexFunc(remaining, objection.Objection.CanBeAccepted); i >= 0 {
-		return remaining[i].Group
+		return remaining[i].Group, true
 	}
-	return ""
+	return "", false
 }

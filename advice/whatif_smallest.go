@@ -46,7 +46,7 @@ func (q Question) smallest(question lowering.Question, logs []changedLog) Smalle
 	multiple := topicconfig.Limits{Age: times(q.Factor, out.Lag.Time), Size: times(q.Factor, max(out.Lag.Bytes, t.MostWritten(out.Lag.Time)))}
 	least.add(unprovenLimits(t, multiple.Longest(least.limits()), present))
 	question.Present = activeLimits(logs[0].Settings)
-	if group := groupAgainst(q.Poll, question, multiple.Longest(least.limits()), q.AcceptLoss); group != "" {
+	if group, found := groupAgainst(q.Poll, question, multiple.Longest(least.limits()), q.AcceptLoss); found {
 		least.add(lowerBound{limits: present, why: doesNotReadOn, group: group})
 	}
 	smallest := multiple.Longest(least.limits())
@@ -82,14 +82,14 @@ const (
 
 // String returns the end of a sentence about a limit.
 func (b lowerBound) String() string {
-	backlog, horizon := "covers the backlog of "+b.group, human.Words(WhatIfHorizon)
+	backlog, horizon := "covers the backlog of "+human.Name(b.group), human.Words(WhatIfHorizon)
 	switch b.why {
 	case localLimit:
 		return "is the topic's local limit, because brokers reject a lower one"
 	case earlierLag:
-		return "covers an earlier lag of " + b.group
+		return "covers an earlier lag of " + human.Name(b.group)
 	case doesNotReadOn:
-		return "stays as it is, because no lower limit is known to be safe for " + b.group
+		return "stays as it is, because no lower limit is known to be safe for " + human.Name(b.group)
 	case watchedBriefly:
 		return "stays as it is, because a group that pauses was watched too briefly"
 	case readsSlowly:

@@ -175,7 +175,7 @@ func requestConfigs(ctx context.Context, b *brokerClient, now func() model.Insta
 }
 
 // configResourceBytes is the usual encoded size of a topic's name with TopicConfigNames.
-const configResourceBytes = 650
+const configResourceBytes = 680
 
 // presized reserves the buffer for a large request. Growing it step by step allocates five times its size.
 type presized struct {

@@ -135,6 +135,7 @@ func newLogReader(source Source, current func() *engine.Engine, now func() model
 	}
 	if finder, ok := source.(topicFinder); ok {
 		reader.LacksTopic = func(ctx context.Context, topic string) bool { return finder.LacksTopic(ctx, now, topic) }
+		reader.Defaults = func(ctx context.Context, topic string) []model.Inherited { return finder.Inherited(ctx, now, topic) }
 	}
 	return reader
 }

@@ -27,7 +27,9 @@ type Source interface {
 	Requests() map[string]int64
 }
 
-// topicFinder is a Source that can ask the brokers whether a topic does not exist. Without that, whatif cannot tell.
+// topicFinder is a Source that can ask the brokers whether a topic does not exist, and what it would inherit. Without that,
+// whatif cannot tell.
 type topicFinder interface {
 	LacksTopic(ctx context.Context, now func() model.Instant, topic string) bool
+	Inherited(ctx context.Context, now func() model.Instant, topic string) []model.Inherited
 }

@@ -94,8 +94,19 @@ type Settings struct {
 	// Nominal is set if Apache Kafka's segment rules are not known to apply to the topic. A record then
 	// counts as deleted as soon as it exceeds a limit. SegmentBytes and SegmentMs are 0 if not returned.
 	Nominal bool
-	// DeleteRetentionMs is delete.retention.ms. It is unknown unless the topic is compacted.
-	DeleteRetentionMs Maybe[Millis]
+	// Overrides has the configs that are set on the topic, and those whose source the broker does not say.
+	Overrides ConfigSet
+	// DeleteRetentionMs and MinCompactionLagMs apply only to a compacted topic.
+	DeleteRetentionMs  Maybe[Millis]
+	MinCompactionLagMs Millis
+}
+
+// TombstonesKept returns delete.retention.ms. It is unknown unless the topic is compacted.
+func (s Settings) TombstonesKept() Maybe[Millis] {
+	if !s.Policy.Compacts() {
+		return Maybe[Millis]{}
+	}
+	return s.DeleteRetentionMs
 }
 
 // ConfigSource is where a setting's value comes from (DescribeConfigs "source").

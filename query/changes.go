@@ -70,12 +70,14 @@ func intendedConfig(name string) string {
 
 func brokerValue(name, value string) (string, error) {
 	parse := input.Size
-	switch {
+	switch lower := strings.ToLower(value); {
+	case lower == advice.Default, lower == advice.PerhapsDefault:
+		return lower, nil
 	case name == "cleanup.policy":
 		return policyValue(value), nil
 	case name == "message.timestamp.type":
 		return input.Choice(value, "CreateTime", "LogAppendTime")
-	case strings.HasPrefix(name, "retention.") && slices.Contains([]string{"unlimited", "infinite", "forever"}, strings.ToLower(value)):
+	case strings.HasPrefix(name, "retention.") && slices.Contains([]string{"unlimited", "infinite", "forever"}, lower):
 		return "-1", nil
 	case strings.HasSuffix(name, ".ms"):
 		parse = input.Millis

@@ -21,6 +21,8 @@ type LogReader struct {
 	Lookup engine.LookupFunc
 	// LacksTopic reports whether the brokers say that a topic does not exist. It may be nil.
 	LacksTopic func(ctx context.Context, topic string) bool
+	// Defaults returns what each broker with a replica would give a topic without its overrides. It may be nil.
+	Defaults func(ctx context.Context, topic string) []model.Inherited
 	// Timeout bounds all lookups of one query.
 	Timeout time.Duration
 	// SegmentsTimeout is the part of Timeout that may be spent on locating segments. Zero skips that.

@@ -22,8 +22,8 @@ type Question struct {
 	Asker          Asker
 	Topic          string
 	Present, Lower topicconfig.Limits
-	// Compacts is set if compaction is switched on too.
-	Compacts bool
+	// OtherwiseSooner is set if the change may delete a record sooner in some other way than by Lower, as by compaction.
+	OtherwiseSooner bool
 	// Forecasts are under Lower. For WhatIf, which works out the losses of a change from the segments, they are under Present.
 	Forecasts *forecast.TopicReport
 	// Habits has the past of the topic's readers, and Remarks what it says against Lower.
@@ -47,7 +47,7 @@ type judge struct {
 func Judge(p *Poll, q Question) objection.List {
 	q.Found = slices.Clone(q.Found)
 	j := &judge{Poll: p, Question: q}
-	j.deletesSooner = j.mayDeleteSooner()
+	j.deletesSooner = MayDeleteSooner(p, q)
 	j.addBlindSpots()
 	j.addHabits()
 	for _, pairs := range q.Forecasts.Groups() {
@@ -69,24 +69,28 @@ func Judge(p *Poll, q Question) objection.List {
 	return slices.Compact(all)
 }
 
-// mayDeleteSooner is false for a lower retention.bytes only if no log can reach that limit, even at its busiest, before
-// retention.ms deletes the records that it has now.
-func (j *judge) mayDeleteSooner() bool {
-	isLower := func(k topicconfig.Key) bool { return k.KeepsLess(j.Lower.Get(k), j.Present.Get(k)) }
-	if j.Compacts || isLower(topicconfig.RetentionMs) {
+// MayDeleteSooner reports whether some record could go earlier than today. It is false for a lower retention.bytes only if no log
+// can reach that limit, even at its busiest, before retention.ms deletes the records that it has now.
+func MayDeleteSooner(p *Poll, q Question) bool {
+	isLower := func(k topicconfig.Key) bool { return k.KeepsLess(q.Lower.Get(k), q.Present.Get(k)) }
+	if q.OtherwiseSooner || isLower(topicconfig.RetentionMs) {
 		return true
 	}
 	if !isLower(topicconfig.RetentionBytes) {
 		return false
 	}
-	for key, outlook := range j.Forecasts.Partitions {
-		size, isSized := j.Snapshot.Partitions.Get(key).Size.Get()
+	lacksPartitions := len(q.Forecasts.Partitions) < int(p.Snapshot.Topics[q.Topic].Partitions)
+	if lacksPartitions || !q.Present.Has(topicconfig.RetentionMs) {
+		return true
+	}
+	for key, outlook := range q.Forecasts.Partitions {
+		size, isSized := p.Snapshot.Partitions.Get(key).Size.Get()
 		rate, hasRate := outlook.ByteRate.Get()
-		if !isSized || !hasRate || !j.Present.Has(topicconfig.RetentionMs) {
+		if !isSized || !hasRate {
 			return true
 		}
-		written := max(j.Habits.MostWritten(j.Present.Age), readers.Traffic{Rate: rate}.MostWritten(j.Present.Age))
-		if model.Sum(size.Bytes, written) > j.Lower.Size {
+		written := max(q.Habits.MostWritten(q.Present.Age), readers.Traffic{Rate: rate}.MostWritten(q.Present.Age))
+		if model.Sum(size.Bytes, written) > q.Lower.Size {
 			return true
 		}
 	}

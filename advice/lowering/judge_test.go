@@ -27,7 +27,7 @@ func TestALowerRetentionBytesMayDeleteSoonerUnlessRetentionMsKeepsTheLogBelowIt(
 		j := judge{Poll: &Poll{Snapshot: &model.Snapshot{Partitions: partitions}}}
 		j.Present, j.Lower = topicconfig.Limits{Age: test.age, Size: topicconfig.Unlimited}, topicconfig.Limits{Age: test.age, Size: test.lower}
 		j.Forecasts = &forecast.TopicReport{Partitions: map[model.PartitionKey]logs.Outlook{key: {ByteRate: test.rate}}}
-		if got := j.mayDeleteSooner(); got != test.want {
+		if got := MayDeleteSooner(j.Poll, j.Question); got != test.want {
 			t.Errorf("%s: got %t, want %t", name, got, test.want)
 		}
 	}

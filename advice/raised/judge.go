@@ -90,31 +90,39 @@ func (r *record) forgetReturned(forecasts *forecast.TopicReport, requirements *u
 	})
 }
 
+// objector is a group, or else the topic, which stands for the objections that nobody can accept.
+type objector struct {
+	group   string
+	isTopic bool
+}
+
 // settle adds an objection for each group whose own have ended less than wait ago. Each group has its own time, so that a
-// rollback that accepts its loss need not wait. The group "" stands for the objections that nobody can accept.
+// rollback that accepts its loss need not wait.
 func (r *record) settle(all objection.List, wait model.Millis, now model.Instant) objection.List {
 	if r.clearSince == nil {
-		r.clearSince = map[string]model.Instant{"": r.SafeSince}
+		r.clearSince = map[objector]model.Instant{{isTopic: true}: r.SafeSince}
 	}
-	for group, since := range r.clearSince {
-		r.clearSince[group] = cmp.Or(since, now)
+	for who, since := range r.clearSince {
+		r.clearSince[who] = cmp.Or(since, now)
 	}
 	r.SafeSince = cmp.Or(r.SafeSince, now)
 	for _, o := range all.Blocking() {
-		if !o.CanBeAccepted() {
-			o.Group = ""
+		who := objector{isTopic: true}
+		if o.CanBeAccepted() {
+			who = objector{group: o.Group}
 		}
-		r.clearSince[o.Group], r.SafeSince = 0, 0
+		r.clearSince[who], r.SafeSince = 0, 0
 	}
-	for _, group := range slices.Sorted(maps.Keys(r.clearSince)) {
-		switch since := r.clearSince[group]; {
+	byGroup := func(a, b objector) int { return cmp.Compare(a.group, b.group) }
+	for _, who := range slices.SortedFunc(maps.Keys(r.clearSince), byGroup) {
+		switch since := r.clearSince[who]; {
 		case since == 0:
 			continue
 		case now.Sub(since) < wait:
 			effect := lowering.EffectOf(objection.Settling, lowering.Rollback)
-			all = append(all, objection.Objection{Kind: objection.Settling, Effect: effect, Group: group, Detail: wording.Timestamp(since.Add(wait))})
+			all = append(all, objection.Objection{Kind: objection.Settling, Effect: effect, Group: who.group, OfTopic: who.isTopic, Detail: wording.Timestamp(since.Add(wait))})
 		default:
-			delete(r.clearSince, group)
+			delete(r.clearSince, who)
 		}
 	}
 	switch {

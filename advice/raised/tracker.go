@@ -100,7 +100,7 @@ type record struct {
 	missingSince model.Instant // missingSince is when the topic disappeared from the metadata.
 	oldJudge     verdict.Judge // oldJudge keeps the alerts that the groups would have under the old retention.
 	// clearSince has, by group, since when it has had no objection, or 0 while it has one. It is nil until a raise is judged.
-	clearSince map[string]model.Instant
+	clearSince map[objector]model.Instant
 }
 
 // limit follows one retention limit of a topic between polls. It is in one of three states:

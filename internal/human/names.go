@@ -4,6 +4,7 @@
 package human
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -65,8 +66,15 @@ func ShellWord(text string) string {
 
 // List joins up to limit names and counts the rest, as in "a, b and 3 more".
 func List(names []string, limit int) string {
-	if len(names) <= limit {
-		return strings.Join(names, ", ")
+	var shown []string
+	for _, name := range names[:min(limit, len(names))] {
+		shown = append(shown, Name(name))
 	}
-	return strings.Join(names[:limit], ", ") + " and " + Int(len(names)-limit) + " more"
+	if len(names) <= limit {
+		return strings.Join(shown, ", ")
+	}
+	return strings.Join(shown, ", ") + " and " + Int(len(names)-limit) + " more"
 }
+
+// Name returns a name as it is, or two quotes for the empty one, which Kafka allows as a group's ID.
+func Name(name string) string { return cmp.Or(name, `""`) }

@@ -66,7 +66,7 @@ func factsOf(part *logstate.Partition, now model.Instant) Facts {
 		// Only Apache Kafka is known to run periodic retention checks. Nominal marks any other broker.
 		CheckInterval:   model.MaybeOf(part.Checks().Interval, !settings.Nominal),
 		Leader:          part.Leader().ID,
-		DeleteRetention: settings.DeleteRetentionMs,
+		DeleteRetention: settings.TombstonesKept(),
 		Basis:           basisOf(part),
 	}
 	in.ProduceRate, in.ByteRate = reportedRates(part)

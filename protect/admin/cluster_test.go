@@ -84,9 +84,9 @@ func TestInheritedValue(t *testing.T) {
 	} {
 		broker := configs{}
 		for key, value := range c.broker {
-			broker[key] = kmsg.DescribeConfigsResponseResourceConfig{Value: &value}
+			broker[key] = kmsg.DescribeConfigsResponseResourceConfig{Name: key, Value: &value}
 		}
-		if got, err := inheritedValue(topicconfig.RetentionMs, c.synonyms, broker); got != c.want || err != nil {
+		if got, err := inheritedValue(kmsg.DescribeConfigsResponseResourceConfig{Name: "retention.ms", ConfigSynonyms: c.synonyms}, broker); got != c.want || err != nil {
 			t.Errorf("%s: %d, %v; want %d", name, got, err, c.want)
 		}
 	}

@@ -14,30 +14,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/connection/acl"
+	"kafka-retention-exporter/connection/brokerdefault"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
-// brokerDefault is a broker config from which a topic can inherit a retention limit.
-type brokerDefault struct {
-	name string
-	// unit is the factor that converts the config's value to milliseconds or bytes.
-	unit int64
-}
-
-// brokerDefaults lists, for each retention limit, the broker configs that can supply its default. The first config that
-// is set takes precedence.
-var brokerDefaults = map[topicconfig.Key][]brokerDefault{
-	topicconfig.RetentionMs: {
-		{"log.retention.ms", 1},
-		{"log.retention.minutes", time.Minute.Milliseconds()},
-		{"log.retention.hours", time.Hour.Milliseconds()},
-	},
-	topicconfig.RetentionBytes: {{"log.retention.bytes", 1}},
-}
-
-// builtInDefaults are Kafka's own retention limits. They apply if a broker has none of the configs in brokerDefaults.
+// builtInDefaults are Kafka's own retention limits. They apply if a broker has no config from which a topic inherits the limit.
 var builtInDefaults = map[topicconfig.Key]int64{
 	topicconfig.RetentionMs:    (7 * 24 * time.Hour).Milliseconds(),
 	topicconfig.RetentionBytes: topicconfig.Unlimited,
@@ -104,16 +87,9 @@ func (m metadata) checkTopic(name string) error {
 }
 
 // configsRequest returns a DescribeConfigs request for the retention limits of the topics in partitions, and for the
-// broker's log.retention.* configs. Those are needed to learn the default, because the config synonyms of a topic's
-// retention.ms omit log.retention.minutes and log.retention.hours. It is a raw request, because kadm cannot ask a given
-// broker for a topic's configs.
+// broker's defaults. It is a raw request, because kadm cannot ask a given broker for a topic's configs.
 func configsRequest(broker int32, partitions map[string][]int32) kmsg.Request {
-	brokerResource := kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: strconv.Itoa(int(broker))}
-	for _, key := range topicconfig.Keys() {
-		for _, d := range brokerDefaults[key] {
-			brokerResource.ConfigNames = append(brokerResource.ConfigNames, d.name)
-		}
-	}
+	brokerResource := brokerdefault.Resource(broker, string(topicconfig.RetentionMs), string(topicconfig.RetentionBytes))
 	return &kmsg.DescribeConfigsRequest{IncludeSynonyms: true, Resources: slices.Insert(limitResources(partitions), 0, brokerResource)}
 }
 
@@ -212,7 +188,7 @@ func settingsOf(r *reply[*kmsg.DescribeConfigsResponse], topic string) (_ map[to
 		setting := topicconfig.Setting{Value: limits.Get(key), Source: model.ConfigSource(config.Source)}
 		defaultValue := setting.Value // Unless the topic overrides the limit, its value is the broker default.
 		if !setting.Inherited() {
-			if defaultValue, err = inheritedValue(key, config.ConfigSynonyms, brokerConfigs); err != nil {
+			if defaultValue, err = inheritedValue(config, brokerConfigs); err != nil {
 				return nil, nil, fmt.Errorf("the broker reports a default of %s that is not a number", key)
 			}
 		}
@@ -221,22 +197,11 @@ func settingsOf(r *reply[*kmsg.DescribeConfigsResponse], topic string) (_ map[to
 	return out, defaultsErr, nil
 }
 
-// inheritedValue returns the value, in milliseconds or bytes, that a topic's retention limit would have without the
-// topic's override. It looks for each broker config first among the limit's synonyms, then among the broker's own
-// configs. Any negative value is returned as -1, which is unlimited.
-func inheritedValue(key topicconfig.Key, synonyms []kmsg.DescribeConfigsResponseResourceConfigConfigSynonym, broker configs) (int64, error) {
-	for _, d := range brokerDefaults[key] {
-		text := broker[d.name].Value
-		for _, synonym := range synonyms { // Kafka lists the synonyms in order of precedence.
-			if synonym.Name == d.name && synonym.Value != nil {
-				text = synonym.Value
-				break
-			}
-		}
-		if text != nil {
-			n, err := strconv.ParseInt(*text, 10, 64)
-			return max(-1, n*d.unit), err
-		}
+// inheritedValue returns the value, in milliseconds or bytes, that a topic's retention limit would have without its override.
+func inheritedValue(limit brokerdefault.Config, broker configs) (int64, error) {
+	text, isShown := brokerdefault.Of(limit, slices.Collect(maps.Values(broker)))
+	if !isShown {
+		return builtInDefaults[topicconfig.Key(limit.Name)], nil
 	}
-	return builtInDefaults[key], nil
+	return strconv.ParseInt(text, 10, 64)
 }

@@ -62,14 +62,16 @@ const (
 type Objection struct {
 	Kind   Kind
 	Effect Effect
-	Group  string // Group is empty if the objection concerns the whole topic.
+	Group  string
+	// OfTopic is set if the objection concerns the whole topic. An empty Group does not say that, because Kafka allows such an ID.
+	OfTopic bool
 	// Detail is the evidence for the kinds that have some, such as the input that is missing.
 	Detail string
 }
 
 // CanBeAccepted reports whether --accept-loss for its group clears the objection. It clears no failed reading.
 func (o Objection) CanBeAccepted() bool {
-	return o.Group != "" && o.Kind != Unreadable && o.Kind != LagUnknown
+	return !o.OfTopic && o.Kind != Unreadable && o.Kind != LagUnknown
 }
 
 // List has the objections to some limits.
@@ -85,7 +87,7 @@ func (l *List) Add(kind Kind, groups ...string) {
 // AddDetails adds an objection of one kind to the whole topic for each detail.
 func (l *List) AddDetails(kind Kind, details ...string) {
 	for _, detail := range details {
-		*l = append(*l, Objection{Kind: kind, Detail: detail})
+		*l = append(*l, Objection{Kind: kind, OfTopic: true, Detail: detail})
 	}
 }
 
@@ -125,7 +127,7 @@ func (l List) Accepting(groups []string) (remaining, givenUp List) {
 // Groups returns the groups that the objections name, sorted.
 func (l List) Groups() (groups []string) {
 	for _, o := range l {
-		if o.Group != "" {
+		if !o.OfTopic {
 			groups = append(groups, o.Group)
 		}
 	}

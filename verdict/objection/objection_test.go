@@ -23,7 +23,7 @@ func TestAcceptLossClearsOnlyWhatIsKnownOfThatGroup(t *testing.T) {
 		"another group's loss": {Objection{Kind: Loses, Group: "audit"}, false},
 		"its unread offsets":   {Objection{Kind: Unreadable, Group: "billing"}, false},
 		"its unread lag":       {Objection{Kind: LagUnknown, Group: "billing"}, false},
-		"the whole topic":      {Objection{Kind: Unseen}, false},
+		"the whole topic":      {Objection{Kind: Unseen, OfTopic: true}, false},
 	} {
 		remaining, givenUp := List{test.objection}.Accepting([]string{"billing", ""})
 		if remaining.Allows() != test.isCleared || slices.Contains(givenUp, test.objection) != test.isCleared {

@@ -81,12 +81,15 @@ func Objections(all objection.List, maxNames int) (texts []Objection) {
 	isNamed := map[string]bool{}
 	for _, o := range all {
 		if !o.CanBeAccepted() || !isNamed[o.Group] {
-			firsts, isNamed[o.Group] = append(firsts, o), true
+			firsts = append(firsts, o)
+		}
+		if !o.OfTopic {
+			isNamed[o.Group] = true
 		}
 	}
 	for len(firsts) > 0 {
 		n := 1
-		for n < len(firsts) && firsts[n].Kind == firsts[0].Kind && firsts[n].Detail == firsts[0].Detail {
+		for n < len(firsts) && firsts[n].Kind == firsts[0].Kind && firsts[n].Detail == firsts[0].Detail && firsts[n].OfTopic == firsts[0].OfTopic {
 			n++
 		}
 		alike := firsts[:n]

@@ -25,6 +25,7 @@ const (
 	keySegmentIndexBytes   = "segment.index.bytes"
 	keyIndexInterval       = "index.interval.bytes"
 	keyMaxCompactionLag    = "max.compaction.lag.ms"
+	keyMinCompactionLag    = "min.compaction.lag.ms"
 	keyDeleteRetention     = "delete.retention.ms"
 	keyTimestampType       = "message.timestamp.type"
 	keyFileDeleteDelay     = "file.delete.delay.ms"
@@ -47,7 +48,7 @@ func TopicConfigNames() []string {
 	return append([]string{
 		keyPolicy, keyRetentionMs, keyRetentionBytes, keySegmentBytes, keyInternalSegment, keySegmentMs, keySegmentJitterMs,
 		keySegmentIndexBytes, keyIndexInterval, keyMaxCompactionLag, keyTimestampType, keyFileDeleteDelay, keyTiered,
-		keyLocalRetentionMs, keyLocalRetentionBytes, keyRemoteCopyDisabled, keyDeleteRetention,
+		keyLocalRetentionMs, keyLocalRetentionBytes, keyRemoteCopyDisabled, keyDeleteRetention, keyMinCompactionLag,
 	}, vendorConfigNames(kmsg.ConfigResourceTypeTopic)...)
 }
 
@@ -149,6 +150,8 @@ func (c Configs) TopicSettings() (model.Settings, error) {
 		FileDeleteDelay:      model.Millis(r.optional(keyFileDeleteDelay, defaultDeleteDelay)),
 		LocalRetentionMs:     model.Millis(r.optional(keyLocalRetentionMs, useRetention)),
 		LocalRetentionBytes:  model.Bytes(r.optional(keyLocalRetentionBytes, useRetention)),
+		MinCompactionLagMs:   model.Millis(r.optional(keyMinCompactionLag, 0)),
+		Overrides:            c.overrides(),
 		RetentionMsSource:    c.get(keyRetentionMs).source,
 		RetentionBytesSource: c.get(keyRetentionBytes).source,
 	}
@@ -160,13 +163,22 @@ func (c Configs) TopicSettings() (model.Settings, error) {
 	s.Policy = r.policy()
 	s.TimestampType = r.timestampType()
 	s.MaxCompactionLagMs = r.compactionLag(s.Policy)
-	if s.Policy.Compacts() && c.get(keyDeleteRetention).present {
+	if c.get(keyDeleteRetention).present {
 		s.DeleteRetentionMs = model.Known(model.Millis(r.required(keyDeleteRetention)))
 	}
 	// A compacted topic is never tiered (UnifiedLog.isRemoteLogEnabled).
 	s.Tiered = c.get(keyTiered).text == "true" && !s.Policy.Compacts()
 	s.RemoteCopyDisabled = c.get(keyRemoteCopyDisabled).text == "true"
 	return s, r.err
+}
+
+func (c Configs) overrides() (set model.ConfigSet) {
+	for i := range c {
+		if isInherited := model.ConfigSource(c[i].Source) > model.SourceTopic; !isInherited {
+			set = set.With(c[i].Name)
+		}
+	}
+	return set
 }
 
 func (r *configParser) policy() model.Policy {

@@ -51,7 +51,9 @@ func TestTopicSettings(t *testing.T) {
 		"lag with compact": {map[string]string{"max.compaction.lag.ms": "100", "cleanup.policy": "compact"}, func(s *model.Settings) {
 			s.Policy, s.MaxCompactionLagMs = model.PolicyCompact, 100
 		}},
-		"tombstones without compact": {map[string]string{"delete.retention.ms": "100"}, func(*model.Settings) {}},
+		"tombstones without compact": {map[string]string{"delete.retention.ms": "100"}, func(s *model.Settings) {
+			s.DeleteRetentionMs = model.Known[model.Millis](100)
+		}},
 		"tombstones with compact": {map[string]string{"delete.retention.ms": "0", "cleanup.policy": "compact"}, func(s *model.Settings) {
 			s.Policy, s.DeleteRetentionMs = model.PolicyCompact, model.Known[model.Millis](0)
 		}},

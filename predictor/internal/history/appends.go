@@ -35,7 +35,7 @@ func (a *Appends) Update(l *Log) *Appends {
 	if !l.HasSettings() || !l.HasEnd() {
 		return a
 	}
-	deleteRetentionMs, compacted := l.Settings().DeleteRetentionMs.Get()
+	deleteRetentionMs, compacted := l.Settings().TombstonesKept().Get()
 	if !compacted {
 		return nil
 	}

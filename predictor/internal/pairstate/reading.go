@@ -41,7 +41,7 @@ func (q *Pair) PassStart() model.Maybe[model.Instant] {
 // observePass records the present time as the start of the group's read through a compacted log (its pass), if no start
 // is known yet or offset is a rewind. It must be called while q.offset is still the previous offset.
 func (q *Pair) observePass(poll *Poll, offset model.Offset) {
-	compacted := poll.Partition.Log().Settings().DeleteRetentionMs.IsKnown()
+	compacted := poll.Partition.Log().Settings().TombstonesKept().IsKnown()
 	if !compacted {
 		return
 	}
