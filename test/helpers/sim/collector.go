@@ -91,6 +91,19 @@ func (c *Collector) LookUp(_ context.Context, now func() model.Instant, batch []
 	return out, nil
 }
 
+// Defaults returns what a topic would inherit, for a query.LogReader. All brokers have the same defaults.
+func (c *Collector) Defaults(_ context.Context, topic string) []model.Inherited {
+	if c.unreachable || c.Cluster.Topic(topic) == nil {
+		return nil
+	}
+	return []model.Inherited{c.Cluster.Inherited()}
+}
+
+// LacksTopic reports whether the brokers say that a topic does not exist, for a query.LogReader.
+func (c *Collector) LacksTopic(_ context.Context, topic string) bool {
+	return !c.unreachable && c.Cluster.Topic(topic) == nil
+}
+
 // Sample reads the offsets of some pairs between two polls.
 func (c *Collector) Sample(pairs []model.PairKey) (samples []model.OffsetSample) {
 	if c.unreachable {

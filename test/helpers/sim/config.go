@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
@@ -75,11 +76,49 @@ func (c *Cluster) Settings(t *Topic, v *Version, overrides Overrides) model.Sett
 	s.RetentionBytes, s.RetentionBytesSource = model.Bytes(size.Value), size.Source
 	s.SegmentMs, s.SegmentJitterMs, s.FileDeleteDelay = cmp.Or(t.Segment, c.Segment), t.Jitter, c.Check
 	s.SegmentBytes, s.Policy = cmp.Or(t.SegmentBytes, c.SegmentBytes), cmp.Or(t.Policy, c.Policy)
-	if s.Policy.Compacts() {
-		s.DeleteRetentionMs = model.Known(cmp.Or(t.DeleteRetention, DefaultDeleteRetention))
+	s.DeleteRetentionMs = model.Known(cmp.Or(t.DeleteRetention, DefaultDeleteRetention))
+	for name := range t.configsWith(overrides) {
+		s.Overrides = s.Overrides.With(name)
 	}
 	return s
 }
+
+// OwnConfigs returns the topic's present overrides, as a broker prints them.
+func (t *Topic) OwnConfigs() map[string]string { return t.configsWith(t.Config().Overrides) }
+
+func (t *Topic) configsWith(limits Overrides) map[string]string {
+	configs := map[string]string{}
+	for key, value := range limits {
+		configs[string(key)] = decimal(value)
+	}
+	numbers := map[string]int64{"segment.ms": int64(t.Segment), "segment.bytes": int64(t.SegmentBytes), "delete.retention.ms": int64(t.DeleteRetention)}
+	for name, value := range numbers {
+		if value != 0 {
+			configs[name] = decimal(value)
+		}
+	}
+	if t.Policy != 0 {
+		configs["cleanup.policy"] = t.Policy.String()
+	}
+	return configs
+}
+
+// Inherited returns what each broker gives a topic without overrides.
+func (c *Cluster) Inherited() model.Inherited {
+	return model.Inherited{
+		"retention.ms":           decimal(c.defaults[topicconfig.RetentionMs]),
+		"retention.bytes":        decimal(c.defaults[topicconfig.RetentionBytes]),
+		"segment.ms":             decimal(c.Segment),
+		"segment.bytes":          decimal(c.SegmentBytes),
+		"cleanup.policy":         c.Policy.String(),
+		"file.delete.delay.ms":   decimal(c.Check),
+		"message.timestamp.type": model.CreateTime.String(),
+		"delete.retention.ms":    decimal(DefaultDeleteRetention),
+		"min.compaction.lag.ms":  "0",
+	}
+}
+
+func decimal[N ~int64](n N) string { return strconv.FormatInt(int64(n), 10) }
 
 func (c *Cluster) configure(t *Topic, v Version) {
 	v.At, v.defaults = c.Now, c.defaults

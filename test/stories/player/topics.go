@@ -47,7 +47,7 @@ func (s *Story) topic(args []string) (err error) {
 			s.rateChanges[t]++
 			t.Rate, err = strconv.ParseFloat(value, 64)
 		case "segment.ms":
-			t.Segment, err = ParseDuration(value)
+			t.Segment, err = parseMillis(value)
 		case "segment.bytes":
 			var size int64
 			size, err = input.Size(value)
@@ -66,7 +66,7 @@ func (s *Story) topic(args []string) (err error) {
 			t.Delay, err = ParseDuration(value)
 			t.Delay = -t.Delay
 		case "delete.retention.ms":
-			t.DeleteRetention, err = ParseDuration(value)
+			t.DeleteRetention, err = parseMillis(value)
 		case "cleanup.policy":
 			t.Policy, err = parsePolicy(value)
 		case "transactional":
@@ -115,6 +115,12 @@ func (s *Story) removeOverride(t *sim.Topic, key string) error {
 	return nil
 }
 
+// parseMillis reads a duration, or milliseconds without a unit.
+func parseMillis(text string) (model.Millis, error) {
+	n, err := input.Millis(text)
+	return model.Millis(n), err
+}
+
 func parsePolicy(text string) (model.Policy, error) {
 	policy, isValid := model.ParsePolicy(text)
 	if !isValid {
@@ -129,7 +135,7 @@ func (s *Story) setDefaults(args []string) (err error) {
 		var number int64
 		switch key, value, _ := strings.Cut(setting, "="); key {
 		case "segment.ms":
-			s.Segment, err = ParseDuration(value)
+			s.Segment, err = parseMillis(value)
 		case "segment.bytes":
 			number, err = input.Size(value)
 			s.SegmentBytes = model.Bytes(number)
