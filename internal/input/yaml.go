@@ -13,7 +13,7 @@ import (
 
 // Limits on YAML with its aliases expanded, which a few lines can make exponential or circular.
 const (
-	maxYAMLNodes = 1 << 20
+	maxYAMLNodes = 1 << 20 // A longer text may have one node for each byte.
 	maxYAMLText  = 16 * MiB
 	maxYAMLDepth = 100
 )
@@ -34,20 +34,34 @@ func YAML(data []byte) (documents []*yaml.Node, err error) {
 	if err != nil {
 		return nil, err
 	}
+	err = EachYAML(text, func(root *yaml.Node) error {
+		documents = append(documents, root)
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return documents, nil
+}
+
+// EachYAML is like [YAML] for the result of [Text], but holds only one document at a time. It stops at the first error of visit.
+func EachYAML(text []byte, visit func(root *yaml.Node) error) error {
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
-	var expanded expansion
+	expanded := expansion{maxNodes: max(maxYAMLNodes, len(text))}
 	for {
 		var document yaml.Node
 		if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
-			return documents, nil
+			return nil
 		} else if err != nil {
-			return nil, syntaxError(text, err)
+			return syntaxError(text, err)
 		}
 		if err := expanded.resolve(&document, 0); err != nil {
-			return nil, err
+			return err
 		}
 		if root := document.Content[0]; !IsNull(root) {
-			documents = append(documents, root)
+			if err := visit(root); err != nil {
+				return err
+			}
 		}
 	}
 }
@@ -75,14 +89,14 @@ func syntaxError(text []byte, err error) error {
 
 // expansion measures a file while its aliases are resolved.
 type expansion struct {
-	nodes int
-	text  Limit
+	nodes, maxNodes int
+	text            Limit
 }
 
 func (e *expansion) resolve(n *yaml.Node, depth int) error {
 	e.nodes++
 	e.text += Limit(len(n.Value))
-	if e.nodes > maxYAMLNodes || e.text > maxYAMLText || depth > maxYAMLDepth {
+	if e.nodes > e.maxNodes || e.text > maxYAMLText || depth > maxYAMLDepth {
 		return fmt.Errorf("line %d: %w or too deeply nested once its aliases are expanded", n.Line, ErrTooLarge)
 	}
 	if isUnquoted := n.Style == 0; isUnquoted && joinedKey.MatchString(n.Value) {
@@ -99,8 +113,8 @@ func (e *expansion) resolve(n *yaml.Node, depth int) error {
 	return nil
 }
 
-// IsNull reports whether n is blank, ~ or null.
-func IsNull(n *yaml.Node) bool { return n.Kind == yaml.ScalarNode && n.Tag == "!!null" }
+// IsNull reports whether n is missing, blank, ~ or null.
+func IsNull(n *yaml.Node) bool { return n.IsZero() || n.Kind == yaml.ScalarNode && n.Tag == "!!null" }
 
 // Field is one entry of a YAML mapping.
 type Field struct {
