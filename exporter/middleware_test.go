@@ -2,71 +2,97 @@ package exporter_test
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
-// Blocked queries must not use up the capacity for scrapes and probes.
-func TestConcurrentQueriesAreLimited(t *testing.T) {
+// blockQueries takes all slots of the queries with a whatif whose response hangs, and returns what ends those. It needs a bubble of synctest.
+func blockQueries(t *testing.T) (r *exportertest.Rig, release func()) {
 	const limit = 8
-	r := exportertest.NewRig(t, time.Hour, time.Now, exportertest.HealthyCluster)
-	release, waiting := make(chan struct{}), make(chan struct{}, 1)
-	r.Predictor.LogsFunc = func(string, model.Instant) []forecast.Log {
-		select {
-		case waiting <- struct{}{}:
-		default:
-		}
-		<-release
-		return nil
-	}
+	r = exportertest.NewRig(t, time.Hour, time.Now, exportertest.HealthyCluster)
 	r.Start()
-	for !r.Runtime.Ready() {
-		time.Sleep(time.Millisecond)
-	}
-	const whatIf = "/api/v1/whatif?topic=orders&set=retention.ms=1000"
+	synctest.Wait()
+	released := make(chan struct{})
 	var running sync.WaitGroup
-	codes := make(chan int, limit)
 	for range limit {
 		running.Go(func() {
-			code := r.Get(whatIf).Code
-			for ; code == http.StatusServiceUnavailable; code = r.Get(whatIf).Code {
-				time.Sleep(time.Millisecond) // one of the check requests below held the slot
+			w := hangingWriter{httptest.NewRecorder(), released}
+			r.Handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/whatif?topic=orders&retention.ms=1d", nil))
+			if w.Code != http.StatusOK {
+				t.Errorf("blocked query: status %d", w.Code)
 			}
-			codes <- code
 		})
+		synctest.Wait()
 	}
-	<-waiting
-	refused := r.Get("/api/v1/check") // check does not block
-	for end := time.Now().Add(time.Minute); refused.Code != http.StatusServiceUnavailable && time.Now().Before(end); refused = r.Get("/api/v1/check") {
-		time.Sleep(time.Millisecond) // until all whatif requests are in flight
-	}
-	if refused.Code != http.StatusServiceUnavailable || refused.Header().Get("Retry-After") == "" {
-		t.Errorf("query over the limit: status %d, headers %v", refused.Code, refused.Header())
-	}
-	if got := r.Get("/whatif?topic=orders&retention.ms=1d").Code; got != http.StatusServiceUnavailable {
-		t.Errorf("the form has the status %d while queries are blocked", got)
-	}
-	for _, path := range []string{"/metrics", "/", "/api/v1/forecasts", "/-/healthy", "/-/ready"} {
-		if got := r.Get(path).Code; got != http.StatusOK {
-			t.Errorf("%s: status %d while queries are blocked", path, got)
+	return r, func() { close(released); running.Wait() }
+}
+
+// hangingWriter holds up a response until released is closed.
+type hangingWriter struct {
+	*httptest.ResponseRecorder
+	released <-chan struct{}
+}
+
+func (w hangingWriter) Write(p []byte) (int, error) {
+	<-w.released
+	return w.ResponseRecorder.Write(p)
+}
+
+func TestBlockedQueriesHoldUpNoOtherRoute(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, release := blockQueries(t)
+		defer release()
+		began := time.Now()
+		for _, path := range []string{"/api/v1/recovery?group=billing", "/api/v1/rollback", "/metrics", "/", "/api/v1/forecasts", "/-/healthy", "/-/ready"} {
+			if got := r.Get(path).Code; got != http.StatusOK || time.Since(began) > 0 {
+				t.Errorf("%s: status %d after %v", path, got, time.Since(began))
+			}
 		}
-	}
-	close(release)
-	running.Wait()
-	for range limit {
-		if got := <-codes; got != http.StatusOK {
-			t.Errorf("blocked query: status %d", got)
+	})
+}
+
+func TestAQueryOverTheLimitWaitsAndThenSaysThatTheExporterIsBusy(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, release := blockQueries(t)
+		defer release()
+		for _, c := range []struct{ path, accept, text string }{
+			{"/api/v1/check", "text/plain", "The exporter is busy. Try again in a moment.\n"},
+			{"/whatif?topic=orders&retention.ms=1d", "text/html", "The exporter is busy</h1>"},
+			{"/report", "text/html", `<a href="./">status page</a>`},
+		} {
+			began := time.Now()
+			w := r.Get(c.path, "Accept", c.accept)
+			if w.Code != http.StatusServiceUnavailable || w.Header().Get("Retry-After") != "1" || time.Since(began) != 3*time.Second {
+				t.Errorf("%s: status %d after %v, with the headers %v", c.path, w.Code, time.Since(began), w.Header())
+			}
+			if !strings.HasPrefix(w.Header().Get("Content-Type"), c.accept) || !strings.Contains(w.Body.String(), c.text) {
+				t.Errorf("%s lacks %q:\n%s", c.path, c.text, w.Body)
+			}
 		}
-	}
-	if got := r.Get(whatIf).Code; got != http.StatusOK {
-		t.Errorf("afterwards: status %d", got)
-	}
+	})
+}
+
+func TestFiftyPagesThatWaitAreAllServed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, release := blockQueries(t)
+		var running sync.WaitGroup
+		for range 50 {
+			running.Go(func() {
+				if got := r.Get("/report", "Accept", "text/html").Code; got != http.StatusOK {
+					t.Errorf("status %d", got)
+				}
+			})
+		}
+		time.Sleep(2 * time.Second)
+		release()
+		running.Wait()
+	})
 }
 
 func TestSecurityHeaders(t *testing.T) {

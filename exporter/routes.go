@@ -43,25 +43,20 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	return withSecurityHeaders(mux), nil
 }
 
-// notFound gives a browser a page that links back, and a command one line that it can print.
 func notFound(w http.ResponseWriter, req *http.Request) {
-	if strings.Contains(req.Header.Get("Accept"), "text/html") {
-		manual.NotFound(w, req)
-		return
-	}
-	http.NotFound(w, req)
+	refuse(w, req, http.StatusNotFound, "404 page not found", manual.NotFoundText)
 }
 
 // fixedRoutes returns every route but the telemetry path. It only makes the handlers, and calls none.
 func (r *Runtime) fixedRoutes(status *statuspage.Pages, pages limiter) *http.ServeMux {
 	v1 := &api.Server{View: r.view, Now: r.now, Logs: r.logs}
-	queries := make(limiter, maxQueryRequests)
+	queries, recoveries := make(limiter, maxQueryRequests), make(limiter, maxQueryRequests)
 	routes := map[string]http.Handler{
 		"/api/v1/forecasts":    pages.limit(v1.ServeForecasts),
 		"/api/v1/losses":       pages.limit(v1.ServeLosses),
 		"/api/v1/history":      pages.limit(v1.ServeHistory),
-		"/api/v1/recovery":     queries.limit(v1.ServeRecovery),
-		"/api/v1/rollback":     queries.limit(v1.ServeRollback),
+		"/api/v1/recovery":     recoveries.limit(v1.ServeRecovery),
+		"/api/v1/rollback":     recoveries.limit(v1.ServeRollback),
 		"/api/v1/check":        queries.limit(v1.ServeCheck),
 		"/api/v1/whatif":       queries.limit(v1.ServeWhatIf),
 		"/api/v1/plan":         queries.limit(v1.ServePlan),

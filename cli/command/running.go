@@ -134,14 +134,9 @@ func (r Running) get(ctx context.Context, route string, query url.Values, exit *
 
 // request passes a route's response to read. Errors show only the scheme and host of the URL.
 func (r Running) request(ctx context.Context, route string, query url.Values, read func(*http.Response) error) error {
-	ctx, deadline := withDeadline(ctx)
-	defer deadline.stop()
 	endpoint := r.base.JoinPath("api/v1", route)
 	endpoint.RawQuery = query.Encode()
-	err := fetch(ctx, endpoint, func(res *http.Response) error {
-		res.Body = deadline.extendedBy(res.Body)
-		return read(res)
-	})
+	err := whileBusy(ctx, func() error { return fetch(ctx, endpoint, read) })
 	if err != nil {
 		return fmt.Errorf("query exporter at %w", address.Failed(r.base.String(), err))
 	}
@@ -149,6 +144,8 @@ func (r Running) request(ctx context.Context, route string, query url.Values, re
 }
 
 func fetch(ctx context.Context, endpoint *url.URL, read func(*http.Response) error) error {
+	ctx, deadline := withDeadline(ctx)
+	defer deadline.stop()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, endpoint.String(), nil)
 	if err != nil {
 		return err
@@ -159,11 +156,13 @@ func fetch(ctx context.Context, endpoint *url.URL, read func(*http.Response) err
 	}
 	defer func() { _ = res.Body.Close() }()
 	if res.StatusCode != http.StatusOK {
-		return fmt.Errorf("%d %s: %s", res.StatusCode, http.StatusText(res.StatusCode), explainStatus(res, endpoint))
+		err := fmt.Errorf("%d %s: %s", res.StatusCode, http.StatusText(res.StatusCode), explainStatus(res, endpoint))
+		return statusError{err, res.Header.Get("Retry-After")}
 	}
 	if strings.HasPrefix(res.Header.Get("Content-Type"), "text/html") {
 		return errors.New("the response is HTML, perhaps a login page: the server is not a kafka-retention-exporter")
 	}
+	res.Body = deadline.extendedBy(res.Body)
 	return read(res)
 }
 

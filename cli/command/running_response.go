@@ -8,16 +8,20 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strconv"
 	"time"
 
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/internal/jsonstream"
+	"kafka-retention-exporter/protect/execute"
 )
 
 const (
 	// A response may take requestTimeout, and a second more for each minRate bytes that have arrived.
 	requestTimeout = 30 * time.Second
 	minRate        = 1 << 20
+	// maxBusyWait is how long a request is repeated, so that a command still ends if the exporter stays busy.
+	maxBusyWait = time.Minute
 	// maxResponse limits a response that does not begin as an exporter's.
 	maxResponse = 128 * input.MiB
 )
@@ -112,4 +116,26 @@ func (d *deadline) Read(p []byte) (int, error) {
 func (d *deadline) stop() {
 	d.timer.Stop()
 	d.cancel(nil)
+}
+
+// statusError is a failed response, with its header Retry-After.
+type statusError struct {
+	error
+	retryAfter string
+}
+
+// whileBusy repeats a request for as long as its response says after how many seconds to do so, and returns its last error.
+func whileBusy(ctx context.Context, request func() error) error {
+	for began := time.Now(); ; {
+		err := request()
+		failed, _ := errors.AsType[statusError](err)
+		seconds, invalid := strconv.ParseUint(failed.retryAfter, 10, 32)
+		pause := time.Duration(max(seconds, 1)) * time.Second
+		if invalid != nil || time.Since(began)+pause > maxBusyWait {
+			return err
+		}
+		if err := execute.Sleep(ctx, execute.SystemClock{}, pause); err != nil {
+			return err
+		}
+	}
 }

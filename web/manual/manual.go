@@ -61,21 +61,22 @@ func (s section) servePage(w http.ResponseWriter, req *http.Request) {
 	}
 	source, err := s.markdown(name)
 	if err != nil {
-		NotFound(w, req)
+		Error(w, req, http.StatusNotFound, NotFoundText)
 		return
 	}
 	serve(w, req, http.StatusOK, source, func(link string) (string, bool) { return s.resolve(name, link) })
 }
 
-// notFoundText has links that are relative to the status page.
-const notFoundText = `# Page not found
+// These are the texts of the error pages, in Markdown.
+const (
+	NotFoundText = "# Page not found\n\nThis exporter has no page at this address."
+	BusyText     = "# The exporter is busy\n\nIt is answering other requests, so reload this page in a moment."
+)
 
-This exporter has no page at this address. Go to the [status page](), the [manual](docs/) or the [runbooks](runbooks/).
-`
-
-// NotFound responds with 404, and a page that links back.
-func NotFound(w http.ResponseWriter, req *http.Request) {
-	serve(w, req, http.StatusNotFound, []byte(notFoundText), func(link string) (string, bool) { return rootAbove(req) + link, true })
+// Error responds with an error page. Its links are relative to the status page.
+func Error(w http.ResponseWriter, req *http.Request, code int, text string) {
+	text += " Go to the [status page](), the [manual](docs/) or the [runbooks](runbooks/).\n"
+	serve(w, req, code, []byte(text), func(link string) (string, bool) { return rootAbove(req) + link, true })
 }
 
 func serve(w http.ResponseWriter, req *http.Request, code int, source []byte, resolve resolver) {

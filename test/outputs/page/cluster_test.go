@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -226,6 +227,8 @@ type testServer struct {
 	url     string
 	// network delays every response while it is locked.
 	network sync.RWMutex
+	// isBusy turns every request away, as the exporter does when it serves too many.
+	isBusy atomic.Bool
 }
 
 func serve(t *testing.T, c *cluster, polls int) *testServer {
@@ -264,6 +267,11 @@ func (s *testServer) overNetwork(h http.Handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, req *http.Request) {
 		s.network.RLock()
 		defer s.network.RUnlock()
+		if s.isBusy.Load() {
+			w.Header().Set("Retry-After", "1")
+			w.WriteHeader(http.StatusServiceUnavailable)
+			return
+		}
 		h.ServeHTTP(w, req)
 	}
 }

@@ -208,6 +208,8 @@ func TestConnectionWarning(t *testing.T) {
 	if got := b.text("#connection"); got != "" {
 		t.Errorf("warning while the exporter is up: %q", got)
 	}
+	s.isBusy.Store(true)
+	b.await(`document.querySelector("#connection").innerText.startsWith("The exporter is busy.")`)
 	s.server.Close()
 	b.await(`document.querySelector("#connection").innerText.startsWith("The exporter is not responding.")`)
 	if got := eval[int](b, rowCountJS); got != 3 {

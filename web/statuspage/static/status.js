@@ -170,13 +170,15 @@
   async function fetchPage() {
     loading?.abort();
     const request = loading = new AbortController();
+    let trouble = "not responding";
     try {
       const response = await fetch(location.href, {signal: AbortSignal.any([request.signal, AbortSignal.timeout(10000)])});
+      if (response.headers.has("Retry-After")) trouble = "busy";
       const next = new DOMParser().parseFromString(await response.text(), "text/html");
       if (!next.getElementById("content")) throw new Error("unexpected response");
       return next;
     } catch {
-      if (request === loading) notice.textContent = "The exporter is not responding. This page may be out of date.";
+      if (request === loading) notice.textContent = `The exporter is ${trouble}. This page may be out of date.`;
       return null;
     } finally {
       if (request === loading) loading = null;
