@@ -109,6 +109,10 @@ func TestADryRunWithAnAcceptedLossListsItAndTheCommands(t *testing.T) {
 			t.Errorf("want %q once in:\n%s", want, out)
 		}
 	}
+	const losses = "On orders, it gives up the unread records of group a, b. On orders, it gives up the unread records of group audit. To check"
+	if !strings.Contains(out, "safe on 1 of 3 raised topics, apart from the accepted loss.") || !strings.Contains(lastLine(out), losses) {
+		t.Errorf("the first and the last line must tell of the loss:\n%s", out)
+	}
 	_, result := runJSON[answers.RollbackJSON](t, args...)
 	for _, topic := range result.Topics {
 		if isSafe := topic.Topic == "orders"; isSafe != (topic.Command != "") || isSafe != (len(topic.GivesUp) == 2) {

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -107,7 +108,11 @@ func (r RollbackReport) totals() (lines []string) {
 	}
 	all := human.Count(len(r.Topics), "raised topic")
 	restored := r.with(execute.Planned, execute.Done)
-	total := fmt.Sprintf("By the exporter's last poll, going back is safe on %s of %s.", human.Int(len(restored)), all)
+	exception := ""
+	if r.plannedLosses() != "" {
+		exception = ", apart from the accepted loss"
+	}
+	total := fmt.Sprintf("By the exporter's last poll, going back is safe on %s of %s%s.", human.Int(len(restored)), all, exception)
 	if r.Executed {
 		total = fmt.Sprintf("Restored %s of %s.", human.Int(len(restored)), all)
 	}
@@ -237,6 +242,20 @@ func (r RollbackReport) ErrorsToPrint() []error {
 	return foldErrors(r.Detail, r.Errors, names)
 }
 
+// plannedLosses returns a sentence and a space for each loss that a dry run accepts.
+func (r RollbackReport) plannedLosses() (text string) {
+	topicsByLoss := map[string][]rollback.Outcome{}
+	for _, t := range r.with(execute.Planned) {
+		for _, records := range t.GivesUp {
+			topicsByLoss[records] = append(topicsByLoss[records], t)
+		}
+	}
+	for _, records := range slices.Sorted(maps.Keys(topicsByLoss)) {
+		text += "On " + namesOfTopics(topicsByLoss[records]) + ", it gives up " + records + ". "
+	}
+	return text
+}
+
 func (r RollbackReport) lastLines() (lines []string) {
 	if len(r.with(execute.Remains)) > 0 {
 		lines = append(lines, `The status page says more under "Raised retention".`)
@@ -245,7 +264,7 @@ func (r RollbackReport) lastLines() (lines []string) {
 	case len(r.with(execute.Done)) > 0:
 		return append(lines, "If Strimzi or Terraform has the raised limits, restore them there too.")
 	case len(r.with(execute.Planned)) > 0:
-		return append(lines, "Nothing was changed. A rollback deletes the records beyond the old limits. "+
+		return append(lines, "Nothing was changed. A rollback deletes the records beyond the old limits. "+r.plannedLosses()+
 			"To check all groups in Kafka and restore what is safe, run: "+r.ExecuteCommand)
 	case len(r.with(execute.Unclear)) > 0:
 		return append(lines, "Run this command again to see whether the changes have taken effect.")
