@@ -15,12 +15,14 @@ import (
 
 	"kafka-retention-exporter/connection/acl"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/rollback"
 )
 
 // groupsAtOnce is how many groups are read at the same time. Each needs requests of its own.
 const groupsAtOnce = 32
+
+// maxFetchPartitions is how many partitions one OffsetFetch request names. Its response then has about 20 kB.
+const maxFetchPartitions = 1000
 
 // stableState is the only state in which Kafka shows the subscriptions and assignments of a classic group.
 const stableState = "Stable"
@@ -36,7 +38,7 @@ func (g listedGroup) is(kind model.GroupKind) bool {
 }
 
 // Groups returns every group of the cluster, with its offsets on the partitions.
-func (r Recovery) Groups(ctx context.Context, partitions []model.PartitionKey) ([]rollback.Group, error) {
+func (r Recovery) Groups(ctx context.Context, partitions []model.PartitionKey, asksPending func(group string) bool) ([]rollback.Group, error) {
 	if err := r.checkSeesAllGroups(ctx); err != nil {
 		return nil, err
 	}
@@ -44,7 +46,8 @@ func (r Recovery) Groups(ctx context.Context, partitions []model.PartitionKey) (
 	if err != nil {
 		return nil, err
 	}
-	wanted := offsetFetchTopics(partitions)
+	wanted := byTopic(partitions)
+	isElsewhere := func(key model.PartitionKey, _ model.Offset) bool { return wanted[key.Topic] == nil }
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	groups := make([]rollback.Group, len(listed))
@@ -52,10 +55,14 @@ func (r Recovery) Groups(ctx context.Context, partitions []model.PartitionKey) (
 	for worker := range groupsAtOnce {
 		running.Go(func() {
 			for i := worker; i < len(listed) && ctx.Err() == nil; i += groupsAtOnce {
-				group, err := r.readGroup(ctx, listed[i], wanted)
+				group, err := r.readGroup(ctx, listed[i])
+				if err == nil && asksPending(group.Name) && !listed[i].is(model.KindShare) {
+					err = r.readPending(ctx, listed[i], partitions, group)
+				}
 				if err != nil {
 					fail(err)
 				}
+				maps.DeleteFunc(group.Offsets, isElsewhere)
 				groups[i] = group
 			}
 		})
@@ -118,20 +125,25 @@ func (r Recovery) listGroups(ctx context.Context) (all []listedGroup, _ error) {
 	return all, nil
 }
 
-// readGroup reads the members of a group, and then its offsets on some topics.
-func (r Recovery) readGroup(ctx context.Context, listed listedGroup, topics []kmsg.OffsetFetchRequestTopic) (rollback.Group, error) {
+// readGroup reads the members of a group, and then all its offsets.
+func (r Recovery) readGroup(ctx context.Context, listed listedGroup) (rollback.Group, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	group := rollback.Group{Name: listed.Group, Topics: map[string]bool{}, Pending: map[string]bool{}, Offsets: map[model.PartitionKey]model.Offset{}}
+	group := rollback.Group{Name: listed.Group, Pending: map[string]bool{}, Offsets: map[model.PartitionKey]model.Offset{}}
 	if listed.GroupState != emptyState && listed.GroupState != deadState {
 		if err := r.readMembers(ctx, listed, &group); err != nil {
 			return group, explainGroup(err, listed.Group)
 		}
 	}
 	if listed.is(model.KindShare) {
-		return group, r.readShareOffsets(ctx, listed, topics, group.Offsets)
+		return group, r.readShareOffsets(ctx, listed, group.Offsets)
 	}
-	return group, r.readCommits(ctx, listed, topics, group)
+	response, err := send[*kmsg.OffsetFetchResponse](ctx, r.Client, listed.coordinator, &kmsg.OffsetFetchRequest{Group: listed.Group})
+	commits, _, err := commitsOf(listed.Group, response, err)
+	for key, commit := range commits {
+		group.Offsets[key] = commit.Offset
+	}
+	return group, err
 }
 
 // explainGroup converts the error of a request about a group into an error for the operator, and returns nil for nil.
@@ -142,30 +154,29 @@ func explainGroup(err error, group string) error {
 	return explain(err, acl.DescribeTopics, "that group "+group+" reads")
 }
 
-// readCommits fills group.Offsets and group.Pending. Kafka shows a first offset in an open transaction only to a request that
-// has RequireStable and names the partition. That request hides the commit behind a pending offset, so a second one reads it.
-func (r Recovery) readCommits(ctx context.Context, g listedGroup, topics []kmsg.OffsetFetchRequestTopic, group rollback.Group) error {
-	fetch := func(request kmsg.OffsetFetchRequest) (map[model.PartitionKey]protect.Commit, []model.PartitionKey, error) {
-		response, err := send[*kmsg.OffsetFetchResponse](ctx, r.Client, g.coordinator, &request)
-		return commitsOf(g.Group, response, err)
-	}
-	commits, pending, err := fetch(kmsg.OffsetFetchRequest{Group: g.Group, Topics: topics, RequireStable: true})
-	if len(pending) > 0 {
-		commits, _, err = fetch(kmsg.OffsetFetchRequest{Group: g.Group, Topics: topics})
-	}
-	for key, commit := range commits {
-		group.Offsets[key] = commit.Offset
-	}
-	for _, key := range pending {
-		if _, isCommitted := commits[key]; !isCommitted {
-			group.Pending[key.Topic] = true
+// readPending fills group.Pending. Kafka shows a first offset in an open transaction only to a request that has RequireStable
+// and names the partition.
+func (r Recovery) readPending(ctx context.Context, g listedGroup, partitions []model.PartitionKey, group rollback.Group) error {
+	for batch := range slices.Chunk(partitions, maxFetchPartitions) {
+		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+		request := &kmsg.OffsetFetchRequest{Group: g.Group, Topics: offsetFetchTopics(batch), RequireStable: true}
+		response, err := send[*kmsg.OffsetFetchResponse](ctx, r.Client, g.coordinator, request)
+		cancel()
+		_, pending, err := commitsOf(g.Group, response, err)
+		if err != nil {
+			return err
+		}
+		for _, key := range pending {
+			if _, isCommitted := group.Offsets[key]; !isCommitted {
+				group.Pending[key.Topic] = true
+			}
 		}
 	}
-	return err
+	return nil
 }
 
 // readShareOffsets reads the start offsets of a share group.
-func (r Recovery) readShareOffsets(ctx context.Context, g listedGroup, topics []kmsg.OffsetFetchRequestTopic, offsets map[model.PartitionKey]model.Offset) error {
+func (r Recovery) readShareOffsets(ctx context.Context, g listedGroup, offsets map[model.PartitionKey]model.Offset) error {
 	request := &kmsg.DescribeShareGroupOffsetsRequest{Groups: []kmsg.DescribeShareGroupOffsetsRequestGroup{{GroupID: g.Group}}}
 	response, err := send[*kmsg.DescribeShareGroupOffsetsResponse](ctx, r.Client, g.coordinator, request)
 	if err != nil || len(response.Groups) != 1 {
@@ -173,10 +184,9 @@ func (r Recovery) readShareOffsets(ctx context.Context, g listedGroup, topics []
 	}
 	err = kerr.ErrorForCode(response.Groups[0].ErrorCode)
 	for _, t := range response.Groups[0].Topics {
-		isWanted := slices.ContainsFunc(topics, func(wanted kmsg.OffsetFetchRequestTopic) bool { return wanted.Topic == t.Topic })
 		for _, p := range t.Partitions {
 			err = cmp.Or(err, kerr.ErrorForCode(p.ErrorCode))
-			if isWanted && p.StartOffset >= 0 {
+			if p.StartOffset >= 0 {
 				offsets[model.PartitionKey{Topic: t.Topic, Partition: p.Partition}] = model.Offset(p.StartOffset)
 			}
 		}
@@ -221,12 +231,6 @@ func onlyGroup[D any](described []D, group *rollback.Group, add func(*rollback.G
 	return kerr.ErrorForCode(add(group, described[0]))
 }
 
-func addTopics(group *rollback.Group, topics ...string) {
-	for _, topic := range topics {
-		group.Topics[topic] = true
-	}
-}
-
 // addClassicMembers leaves out the members of other protocols than that of consumers, such as the workers of Kafka Connect.
 func addClassicMembers(group *rollback.Group, described kmsg.DescribeGroupsResponseGroup) int16 {
 	group.HasMembers = len(described.Members) > 0
@@ -237,11 +241,11 @@ func addClassicMembers(group *rollback.Group, described kmsg.DescribeGroupsRespo
 	for _, member := range described.Members {
 		var subscription kmsg.ConsumerMemberMetadata
 		hasSubscription := subscription.ReadFrom(member.ProtocolMetadata) == nil
-		addTopics(group, subscription.Topics...)
+		group.Topics = append(group.Topics, subscription.Topics...)
 		var assignment kmsg.ConsumerMemberAssignment
 		if assignment.ReadFrom(member.MemberAssignment) == nil {
 			for _, t := range assignment.Topics {
-				addTopics(group, t.Topic)
+				group.Topics = append(group.Topics, t.Topic)
 			}
 		} else if !hasSubscription {
 			group.TopicsUnknown = true
@@ -253,9 +257,12 @@ func addClassicMembers(group *rollback.Group, described kmsg.DescribeGroupsRespo
 func addConsumerMembers(group *rollback.Group, described kmsg.ConsumerGroupDescribeResponseGroup) int16 {
 	group.HasMembers = len(described.Members) > 0
 	for _, member := range described.Members {
-		addTopics(group, member.SubscribedTopics...)
+		group.Topics = append(group.Topics, member.SubscribedTopics...)
+		if pattern := member.SubscribedTopicRegex; pattern != nil {
+			group.Patterns = append(group.Patterns, *pattern)
+		}
 		for _, t := range slices.Concat(member.Assignment.TopicPartitions, member.TargetAssignment.TopicPartitions) {
-			addTopics(group, t.Topic)
+			group.Topics = append(group.Topics, t.Topic)
 		}
 	}
 	return described.ErrorCode
@@ -268,9 +275,9 @@ func addStreamsMembers(group *rollback.Group, described kmsg.StreamsGroupDescrib
 		return described.ErrorCode
 	}
 	for _, part := range described.Topology.Subtopologies {
-		addTopics(group, part.SourceTopics...)
+		group.Topics = append(group.Topics, part.SourceTopics...)
 		for _, t := range part.RepartitionSourceTopics {
-			addTopics(group, t.Topic)
+			group.Topics = append(group.Topics, t.Topic)
 		}
 	}
 	return described.ErrorCode
@@ -279,7 +286,7 @@ func addStreamsMembers(group *rollback.Group, described kmsg.StreamsGroupDescrib
 func addShareMembers(group *rollback.Group, described kmsg.ShareGroupDescribeResponseGroup) int16 {
 	group.HasMembers = len(described.Members) > 0
 	for _, member := range described.Members {
-		addTopics(group, member.SubscribedTopicNames...)
+		group.Topics = append(group.Topics, member.SubscribedTopicNames...)
 	}
 	return described.ErrorCode
 }

@@ -3,6 +3,7 @@ package rollback
 // This file compares the groups in Kafka with those that the exporter has judged.
 
 import (
+	"regexp"
 	"slices"
 
 	"kafka-retention-exporter/advice/raised"
@@ -11,42 +12,73 @@ import (
 	"kafka-retention-exporter/protect/execute"
 )
 
+// frequentRebalances is how many rebalances a group must end before a run no longer waits for it. A few groups that rebalance
+// in turns would otherwise block every rollback.
+const frequentRebalances = 2
+
+// groupHistory is what the looks of one run have shown of a group.
+type groupHistory struct {
+	topics               []string
+	isHiding, hadPending bool
+	endedRebalances      int
+}
+
 // groupIndex has the groups of a cluster, as one look at Kafka has found them.
 type groupIndex struct {
 	byName map[string]Group
 	// byTopic has the groups with an offset, a subscription or an assignment on each topic, and pending those whose first
 	// offset on one of its partitions is in an open transaction. A name can be repeated.
 	byTopic, pending map[string][]string
-	// joining has the groups whose topics no look has shown, so that they may be about to read any topic.
-	joining []string
+	// joining has the groups that hide their topics, so that they may be about to read any. Those in unsettled do so often.
+	joining, unsettled []string
 }
 
-// indexGroups also updates lastTopics, which has each group's topics from the last look that showed them. Those stand in
-// during a rebalance, because on a large cluster some group is always in one.
-func indexGroups(groups []Group, lastTopics map[string]map[string]bool) groupIndex {
+// indexGroups also adds the look to history. A group that hides its topics counts on all that any look has shown.
+func indexGroups(groups []Group, open []string, history map[string]groupHistory) groupIndex {
 	index := groupIndex{byName: map[string]Group{}, byTopic: map[string][]string{}, pending: map[string][]string{}}
 	for _, g := range groups {
 		index.byName[g.Name] = g
-		if !g.TopicsUnknown {
-			lastTopics[g.Name] = g.Topics
-		}
-		shown, wasShown := lastTopics[g.Name]
-		if !wasShown {
+		topics := sortedSet(slices.Concat(g.Topics, matching(g.Patterns, open)))
+		known := history[g.Name].with(g, topics)
+		history[g.Name] = known
+		if g.TopicsUnknown {
+			topics = known.topics
 			index.joining = append(index.joining, g.Name)
+		}
+		if g.TopicsUnknown && known.endedRebalances >= frequentRebalances {
+			index.unsettled = append(index.unsettled, g.Name)
 		}
 		for key := range g.Offsets {
 			index.byTopic[key.Topic] = append(index.byTopic[key.Topic], g.Name)
 		}
-		for _, topics := range []map[string]bool{g.Topics, shown} {
-			for topic := range topics {
-				index.byTopic[topic] = append(index.byTopic[topic], g.Name)
-			}
+		for _, topic := range topics {
+			index.byTopic[topic] = append(index.byTopic[topic], g.Name)
 		}
 		for topic := range g.Pending {
 			index.pending[topic] = append(index.pending[topic], g.Name)
 		}
 	}
 	return index
+}
+
+// with adds a look, which has shown that the group subscribes to some topics.
+func (h groupHistory) with(g Group, topics []string) groupHistory {
+	if h.isHiding && !g.TopicsUnknown {
+		h.endedRebalances++
+	}
+	h.isHiding, h.hadPending = g.TopicsUnknown, h.hadPending || len(g.Pending) > 0
+	h.topics = sortedSet(slices.Concat(h.topics, topics))
+	return h
+}
+
+// matching returns the topics whose whole name matches one of the patterns. A pattern that does not compile may match any.
+func matching(patterns, topics []string) (matched []string) {
+	for _, text := range sortedSet(patterns) {
+		pattern, err := regexp.Compile("^(?:" + text + ")$")
+		differs := func(topic string) bool { return err == nil && !pattern.MatchString(topic) }
+		matched = append(matched, slices.DeleteFunc(slices.Clone(topics), differs)...)
+	}
+	return matched
 }
 
 // unjudged returns the groups, among some, that the exporter has not judged on the topic.

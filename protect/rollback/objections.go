@@ -42,17 +42,14 @@ type objections [numObjections][]string
 
 // leaveOut removes some groups from one objection, and returns those that had it.
 func (all *objections) leaveOut(kind objection, groups []string) (had []string) {
-	for _, group := range groups {
-		if slices.Contains(all[kind], group) {
-			had = append(had, group)
-		}
-	}
+	had = slices.DeleteFunc(slices.Clone(groups), func(group string) bool { return !slices.Contains(all[kind], group) })
 	all[kind] = slices.DeleteFunc(all[kind], func(group string) bool { return slices.Contains(had, group) })
 	return had
 }
 
-// excuse removes the objections that block nothing, and names them in the outcome.
-func (all *objections) excuse(o *Outcome, acceptLoss, endlessRebalances []string) {
+// excuse removes the objections that block nothing, and names them in the outcome. unsettled has the groups whose
+// rebalances are endless or repeated.
+func (all *objections) excuse(o *Outcome, acceptLoss, unsettled []string) {
 	var givenUp []string
 	for kind := range numObjections {
 		givenUp = append(givenUp, all.leaveOut(kind, acceptLoss)...)
@@ -60,8 +57,8 @@ func (all *objections) excuse(o *Outcome, acceptLoss, endlessRebalances []string
 	if len(givenUp) > 0 {
 		o.GivesUp = append(slices.Clip(o.GivesUp), "any records that Kafka does not show as read by "+groupList(givenUp))
 	}
-	if endless := all.leaveOut(isJoining, endlessRebalances); len(endless) > 0 {
-		o.Notes = append(slices.Clip(o.Notes), "A rebalance that has lasted for over an hour hides which topics the members of "+groupList(endless)+" read.")
+	if named := all.leaveOut(isJoining, unsettled); len(named) > 0 {
+		o.Notes = append(slices.Clip(o.Notes), "Endless or repeated rebalances hide which topics the members of "+groupList(named)+" read.")
 	}
 }
 

@@ -19,8 +19,9 @@ type Kafka interface {
 	// Settings reads the limits from each replica. The result has an entry for each topic.
 	Settings(ctx context.Context, topics []string) map[string]TopicSettings
 	// Groups returns every group of the cluster, with its offsets on the partitions. It fails unless the list is known to be whole.
-	// The login must have Describe on their topics, which Settings shows.
-	Groups(ctx context.Context, partitions []model.PartitionKey) ([]Group, error)
+	// The login must have Describe on their topics, which Settings shows. It is costly to fill Pending, so that is done only for
+	// the groups that asksPending selects. Several goroutines may call that function at once.
+	Groups(ctx context.Context, partitions []model.PartitionKey, asksPending func(group string) bool) ([]Group, error)
 	// ProtectState reads a state topic of protect. One that does not exist is empty.
 	ProtectState(ctx context.Context, stateTopic string) (protect.State, error)
 }
@@ -45,10 +46,10 @@ type Group struct {
 	// Pending has the topics with a partition on which the group's first offset is in an open transaction.
 	Pending    map[string]bool
 	HasMembers bool
-	// Topics has those that its members subscribe to or are assigned. TopicsUnknown is set if some member does not show them,
-	// as during a rebalance.
-	Topics        map[string]bool
-	TopicsUnknown bool
+	// Topics has those that its members subscribe to or are assigned, and Patterns the subscriptions in RE2 syntax that the broker
+	// resolves. TopicsUnknown is set if some member does not show them, as during a rebalance.
+	Topics, Patterns []string
+	TopicsUnknown    bool
 }
 
 // RaiseSource asks an exporter for the raises in a scope.

@@ -51,13 +51,12 @@ type run struct {
 	// partitions and firstLogs have their partitions and logs at the start of the run.
 	partitions []model.PartitionKey
 	firstLogs  map[model.PartitionKey]execute.Log
-	// lastTopics has the topics of each group, from the last look at Kafka that showed them.
-	lastTopics map[string]map[string]bool
+	history    map[string]groupHistory
 }
 
 // Run restores the topics of a scope for which that is safe.
 func (e Executor) Run(ctx context.Context, scope Scope) Result {
-	r := &run{Executor: e, scope: scope, outcomes: map[string]*Outcome{}, lastTopics: map[string]map[string]bool{}}
+	r := &run{Executor: e, scope: scope, outcomes: map[string]*Outcome{}, history: map[string]groupHistory{}}
 	err := r.begin(ctx)
 	if err == nil && len(r.open) > 0 {
 		err = r.awaitPoll(ctx)
@@ -118,6 +117,14 @@ func (r *run) ask(ctx context.Context) error {
 	return nil
 }
 
+// askAgain is like ask, but gives an exporter that fails, as during a restart, the time for a new poll.
+func (r *run) askAgain(ctx context.Context) error {
+	if r.ask(ctx) == nil {
+		return nil
+	}
+	return r.awaitPoll(ctx)
+}
+
 // awaitPoll waits for the answer of a poll that began after this call.
 func (r *run) awaitPoll(ctx context.Context) error {
 	r.report("Waiting for the exporter's next poll.")
@@ -147,37 +154,53 @@ func (r *run) restoreAll(ctx context.Context) error {
 		if err := execute.Sleep(ctx, r.Clock, min(max(waited/4, shortestCommitPause), longestCommitPause)); err != nil {
 			return err
 		}
-		if err := r.ask(ctx); err != nil {
+		if err := r.askAgain(ctx); err != nil {
 			return err
 		}
 	}
 }
 
-// restoreProven checks the open topics against the latest answer and Kafka, and restores those that pass in one request. The
-// limits are read last, so that hardly any time lies between that reading and the change.
+// restoreProven restores the open topics that pass three looks in a row, in one request. Only the second asks every group for
+// its pending offsets, which is costly. It also takes long, so the third makes sure that no rebalance has begun meanwhile.
 func (r *run) restoreProven(ctx context.Context) error {
-	r.takeAnswer()
-	var state protect.State
-	var groups []Group
-	var err error
-	if len(r.open) > 0 {
-		if state, groups, err = r.readCluster(ctx); err != nil {
+	var waiting []string
+	defer func() { r.open = sortedSet(slices.Concat(r.open, waiting)) }()
+	everyGroup := func(string) bool { return true }
+	for _, asksPending := range []func(string) bool{r.hadPending, everyGroup, r.hadPending} {
+		mustWait, err := r.check(ctx, asksPending)
+		if err != nil {
 			return err
 		}
+		waiting = append(waiting, mustWait...)
 	}
-	index := indexGroups(groups, r.lastTopics)
+	return r.alter(ctx, slices.Clone(r.open))
+}
+
+func (r *run) hadPending(group string) bool { return r.history[group].hadPending }
+
+// check leaves only those topics open that pass by the latest answer and a new look at Kafka, and returns those that may pass
+// later. The limits are read last, so that hardly any time lies between that reading and the change.
+func (r *run) check(ctx context.Context, asksPending func(group string) bool) (mustWait []string, _ error) {
+	r.takeAnswer()
+	if len(r.open) == 0 {
+		return nil, nil
+	}
+	state, groups, err := r.readCluster(ctx, asksPending)
+	if err != nil {
+		return nil, err
+	}
+	index := indexGroups(groups, r.open, r.history)
 	if names := r.unjudgedGroups(index); len(names) > 0 {
 		r.scope.Unjudged = slices.Concat(r.scope.Unjudged, names) // The overrides may exempt them.
-		if err := r.ask(ctx); err != nil {
-			return err
+		if err := r.askAgain(ctx); err != nil {
+			return nil, err
 		}
-		return r.restoreProven(ctx)
+		return r.check(ctx, r.hadPending)
 	}
 	settings, err := r.readSettings(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	var proven []string
 	for _, topic := range slices.Clone(r.open) {
 		outcome := r.outcomes[topic]
 		refusal, err := checkSettings(outcome.Restore, settings[topic])
@@ -187,21 +210,20 @@ func (r *run) restoreProven(ctx context.Context) error {
 		mayPass := false
 		if refusal == "" && err == nil {
 			objections := index.objections(outcome.Restore, r.firstLogs)
-			objections.excuse(outcome, r.scope.AcceptLoss, r.latest.EndlessRebalances)
+			objections.excuse(outcome, r.scope.AcceptLoss, slices.Concat(r.latest.EndlessRebalances, index.unsettled))
 			refusal, mayPass = objections.refusal()
 		}
 		switch {
 		case err != nil:
 			r.settle(topic, execute.Failed, err)
-		case refusal == "":
-			proven = append(proven, topic)
-		case mayPass:
-			outcome.Status, outcome.Refusal = execute.Remains, refusal
-		default:
+		case refusal != "":
 			r.refuse(topic, refusal)
 		}
+		if mayPass {
+			mustWait = append(mustWait, topic)
+		}
 	}
-	return r.alter(ctx, proven)
+	return mustWait, nil
 }
 
 // unjudgedGroups returns some groups that may read an open topic, and that the exporter has neither judged there nor been asked about.
@@ -239,13 +261,17 @@ func (r *run) takeAnswer() {
 	}
 }
 
-// readCluster reads protect's state and all groups.
-func (r *run) readCluster(ctx context.Context) (state protect.State, groups []Group, err error) {
+// readCluster reads protect's state, and all groups on the open topics.
+func (r *run) readCluster(ctx context.Context, asksPending func(group string) bool) (state protect.State, groups []Group, err error) {
+	partitions := slices.DeleteFunc(slices.Clone(r.partitions), func(key model.PartitionKey) bool {
+		_, isOpen := slices.BinarySearch(r.open, key.Topic)
+		return !isOpen
+	})
 	stateTopic := cmp.Or(r.latest.StateTopic, policy.DefaultStateTopic)
 	interrupted := execute.AwaitKafka(ctx, r.Clock, func() bool {
 		if state, err = r.Kafka.ProtectState(ctx, stateTopic); err != nil {
 			err = fmt.Errorf("cannot tell whether protect has extended a topic: %w", err)
-		} else if groups, err = r.Kafka.Groups(ctx, r.partitions); err != nil {
+		} else if groups, err = r.Kafka.Groups(ctx, partitions, asksPending); err != nil {
 			err = fmt.Errorf("cannot see all groups: %w", err)
 		}
 		return !execute.IsTransient(err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -23,7 +24,7 @@ const (
 	logEnd       = 1000
 )
 
-var orders0 = model.PartitionKey{Topic: "orders"}
+var orders0, refunds0 = model.PartitionKey{Topic: "orders"}, model.PartitionKey{Topic: "refunds"}
 
 // raisedWorld is a cluster and an exporter in virtual time. orders was raised from an hour to nine, and billing is at its log end.
 type raisedWorld struct {
@@ -42,6 +43,9 @@ type raisedWorld struct {
 	// ignoresAlter is set if a change takes no effect, and eachSleep runs as time passes.
 	ignoresAlter bool
 	eachSleep    func()
+
+	// eachLook runs after each reading of the groups.
+	eachLook func(look)
 
 	stateTopicRead string
 	writes         []map[topicconfig.Key]topicconfig.Setting
@@ -92,17 +96,36 @@ func (w *raisedWorld) raises(context.Context, Scope) (Raises, error) {
 func (w *raisedWorld) ClusterID(context.Context) (string, error) { return w.clusterID, nil }
 
 func (w *raisedWorld) Logs(context.Context, []model.PartitionKey) map[model.PartitionKey]execute.Log {
-	return map[model.PartitionKey]execute.Log{orders0: {End: logEnd, Err: w.logsErr}}
+	return map[model.PartitionKey]execute.Log{orders0: {End: logEnd, Err: w.logsErr}, refunds0: {}}
 }
 
 func (w *raisedWorld) Settings(context.Context, []string) map[string]TopicSettings {
 	settings := w.settings
 	settings.Replicas = append(settings.Replicas, maps.Clone(w.limits))
-	return map[string]TopicSettings{"orders": settings}
+	refunds := settings
+	refunds.Replicas = []map[topicconfig.Key]protect.Config{newRaisedWorld().limits}
+	return map[string]TopicSettings{"orders": settings, "refunds": refunds}
 }
 
-func (w *raisedWorld) Groups(context.Context, []model.PartitionKey) ([]Group, error) {
-	return w.groups, w.groupsErr
+// look has the partitions of one reading of the groups, and the groups that it has asked for their pending offsets.
+type look struct {
+	partitions []model.PartitionKey
+	asked      []string
+}
+
+func (w *raisedWorld) Groups(_ context.Context, partitions []model.PartitionKey, asksPending func(string) bool) ([]Group, error) {
+	groups, l := slices.Clone(w.groups), look{partitions: partitions}
+	for i, g := range groups {
+		if asksPending(g.Name) {
+			l.asked = append(l.asked, g.Name)
+		} else {
+			groups[i].Pending = nil
+		}
+	}
+	if w.eachLook != nil {
+		w.eachLook(l)
+	}
+	return groups, w.groupsErr
 }
 
 func (w *raisedWorld) ProtectState(_ context.Context, stateTopic string) (protect.State, error) {
@@ -215,7 +238,7 @@ func TestRollbackWritesNothingWithoutProof(t *testing.T) {
 		"an unreadable state":             {func(w *raisedWorld) { w.stateErr = execute.ErrDenied }, execute.ExitUnsure, "whether protect has extended"},
 		"an invalid record":               {func(w *raisedWorld) { w.stateTopic = map[string][]byte{"topic/orders": []byte("?")} }, execute.ExitRemaining, "protect"},
 		"an unjudged offset":              {adds(Group{Name: "audit", Offsets: map[model.PartitionKey]model.Offset{orders0: logEnd}}), execute.ExitRemaining, "group audit"},
-		"an unjudged member":              {adds(Group{Name: "audit", Topics: map[string]bool{"orders": true}}), execute.ExitRemaining, "group audit"},
+		"an unjudged member":              {adds(Group{Name: "audit", Topics: []string{"orders"}}), execute.ExitRemaining, "group audit"},
 		"a group that joins":              {adds(Group{Name: "audit", TopicsUnknown: true}), execute.ExitRemaining, "members of group audit"},
 		"a first offset in a transaction": {adds(Group{Name: "audit", Pending: map[string]bool{"orders": true}}), execute.ExitRemaining, "first offset of group audit"},
 		"a judged group's pending offset": {func(w *raisedWorld) { w.groups[0].Pending = map[string]bool{"orders": true} }, execute.ExitRemaining, "first offset of group billing"},
@@ -261,6 +284,28 @@ func TestRollbackWaitsForARareCommit(t *testing.T) {
 	}
 	if result, text := w.run(t, Scope{}); result.Exit() != execute.ExitDone || w.now < commitsAt {
 		t.Errorf("exit code %d: %s", result.Exit(), text)
+	}
+}
+
+func TestAWaitingRollbackOutlastsABriefFailureOfTheExporter(t *testing.T) {
+	for outage, exit := range map[model.Millis]int{minute: execute.ExitDone, hour: execute.ExitUnsure} {
+		w := newRaisedWorld()
+		failsAt := w.now.Add(2 * minute)
+		w.groups[0].Offsets[orders0] = 900
+		source := func(ctx context.Context, scope Scope) (Raises, error) {
+			if w.now < failsAt {
+				return w.raises(ctx, scope)
+			}
+			w.groups[0].Offsets[orders0] = logEnd
+			if w.now < failsAt.Add(outage) {
+				return Raises{}, errors.New("503 Service Unavailable")
+			}
+			return w.raises(ctx, scope)
+		}
+		result := Executor{Kafka: w, Raises: source, Clock: w}.Run(t.Context(), Scope{})
+		if isRestored := len(w.writes) == 1; result.Exit() != exit || isRestored != (exit == execute.ExitDone) {
+			t.Errorf("an outage of %v gives %+v after the writes %v", outage.Duration(), result, w.writes)
+		}
 	}
 }
 

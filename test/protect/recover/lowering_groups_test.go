@@ -4,14 +4,20 @@ package recover
 
 import (
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // member returns a member of the other group, which starts at the earliest offset and commits only on request.
 func (s *quietScene) member(topic string, options ...kgo.Opt) *kgo.Client {
-	return s.kafka.Client(append(options, kgo.ConsumerGroup(s.other), kgo.ConsumeTopics(topic), kgo.DisableAutoCommit(),
+	return s.memberOf(s.other, topic, options...)
+}
+
+func (s *quietScene) memberOf(group, topic string, options ...kgo.Opt) *kgo.Client {
+	return s.kafka.Client(append(options, kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic), kgo.DisableAutoCommit(),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.Balancers(kgo.RangeBalancer()), kgo.RebalanceTimeout(patience))...)
 }
 
@@ -65,26 +71,80 @@ func partitionIsNotBegun(group newGroup) func(*quietScene) {
 	}
 }
 
-// The other group has offsets elsewhere. Its old member holds up the rebalance in which a new one subscribes to the raised topic.
-func rebalanceHidesANewMember(s *quietScene) {
-	raised := s.raiseAndCatchUp(1)
+// createElsewhere creates a topic with records that is not raised, and returns its name.
+func (s *quietScene) createElsewhere() string {
 	elsewhere := []topic{{s.id + "-elsewhere", 1, raisedRetention}}
 	s.create(elsewhere...)
 	s.write(elsewhere, oldRecords, func(int) time.Time { return time.Now() })
-	old := s.member(elsewhere[0].name, kgo.BlockRebalanceOnPoll())
-	s.t.Cleanup(old.AllowRebalance)
-	s.readAndCommit(old)
-	joining := s.member(raised)
-	s.await("the group rebalances", func() bool {
-		described, err := s.kafka.Admin().DescribeGroups(s.t.Context(), s.other)
-		return err == nil && described[s.other].State == "PreparingRebalance"
+	return elsewhere[0].name
+}
+
+// slowMember returns a member that has read a topic, and holds up the next rebalance until its AllowRebalance is called.
+func (s *quietScene) slowMember(group, topic string) *kgo.Client {
+	member := s.memberOf(group, topic, kgo.BlockRebalanceOnPoll())
+	s.t.Cleanup(member.AllowRebalance)
+	s.readAndCommit(member)
+	return member
+}
+
+func (s *quietScene) awaitState(group, state string) {
+	s.await("group "+group+" is "+state, func() bool {
+		described, err := s.kafka.Admin().DescribeGroups(s.t.Context(), group)
+		return err == nil && described[group].State == state
 	})
+}
+
+// The other group has offsets elsewhere. Its old member holds up the rebalance in which a new one subscribes to the raised topic.
+func rebalanceHidesANewMember(s *quietScene) {
+	raised := s.raiseAndCatchUp(1)
+	old := s.slowMember(s.other, s.createElsewhere())
+	joining := s.member(raised)
+	s.awaitState(s.other, "PreparingRebalance")
 
 	s.executeAndThen(old.AllowRebalance).want(stepsRemain, "as during a rebalance", s.other).wantWrites()
 	old.Close()
 	joining.Close()
 	s.wantOtherReads(0, oldRecords)
 	s.wantRestore(s.rollback)
+}
+
+// The first look finds the other group stable, and the command waits for a third one. Then the other group gets a member
+// for the raised topic, and its rebalance outlasts that of the third group.
+func rebalanceBeginsDuringTheWait(s *quietScene) {
+	raised := s.raiseAndCatchUp(1)
+	third, elsewhere := s.id+"-search", s.createElsewhere()
+	old, oldOfThird := s.slowMember(s.other, elsewhere), s.slowMember(third, elsewhere)
+	s.memberOf(third, elsewhere)
+	s.awaitState(third, "PreparingRebalance")
+
+	var joining *kgo.Client
+	s.executeAndThen(func() {
+		joining = s.member(raised)
+		s.awaitState(s.other, "PreparingRebalance")
+		oldOfThird.AllowRebalance()
+		s.awaitState(third, "Stable")
+		s.awaitLooks(2)
+		old.AllowRebalance()
+	}).want(stepsRemain, "as during a rebalance", third, "group "+s.other).wantWrites()
+	old.Close()
+	joining.Close()
+	s.wantOtherReads(0, oldRecords)
+	s.wantRestore(s.rollback)
+}
+
+// awaitLooks waits until a running command has begun some more looks at the groups, or has changed a limit.
+func (s *quietScene) awaitLooks(n int32) {
+	var looks atomic.Int32
+	s.proxy.setHook(func(request kmsg.Key, answered bool) bool {
+		switch (event{request, answered}) {
+		case beforeBroker(kmsg.ListGroups):
+			looks.Add(1)
+		case beforeBroker(kmsg.IncrementalAlterConfigs):
+			looks.Store(n)
+		}
+		return true
+	})
+	s.await("the command looks at the groups", func() bool { return looks.Load() >= n })
 }
 
 // A new job with assign() has read ten records. Once it has a commit, a further open transaction is no objection.

@@ -28,12 +28,14 @@ const (
 	raisedRetention = 24 * time.Hour
 )
 
-// A rollback reads all groups of the cluster, so the scene with a rebalance holds up the others for some seconds.
+// A rollback reads all groups of the cluster, so the scenes with a rebalance hold up the others for some seconds. It does not
+// ask for pending offsets meanwhile, so the scene with an open transaction has a cluster of its own.
 func TestRollbackDeletesNothingThatIsNeeded(t *testing.T) {
 	tier.Full(t)
 	kafkatest.Require(t)
 	all := &suite{binary: endtoend.Build(t), python: harness.Python(t)}
-	cluster := kafkatest.Start(t, kafkatest.Options{Properties: map[string]string{"log.retention.ms": millis(oldRetention)}})
+	options := kafkatest.Options{Properties: map[string]string{"log.retention.ms": millis(oldRetention)}}
+	cluster, withoutRebalances := kafkatest.Start(t, options), kafkatest.Start(t, options)
 	lowering := func(name, id string, run func(*quietScene)) script {
 		return script{name, id, cluster, func(s *scene) { run(newQuietScene(s)) }}
 	}
@@ -42,7 +44,8 @@ func TestRollbackDeletesNothingThatIsNeeded(t *testing.T) {
 		lowering("partition not begun by a group that has stopped", "begun2", partitionIsNotBegun(hasStopped)),
 		lowering("partition not begun by a required group", "begun3", partitionIsNotBegun(isRequired)),
 		lowering("rebalance that hides a new member", "joining", rebalanceHidesANewMember),
-		lowering("first offset in an open transaction", "pending", firstOffsetIsPending),
+		lowering("rebalance that begins during the wait", "deployed", rebalanceBeginsDuringTheWait),
+		{"first offset in an open transaction", "pending", withoutRebalances, func(s *scene) { firstOffsetIsPending(newQuietScene(s)) }},
 		lowering("last record of a stopped consumer", "last1", stoppedBeforeTheLastRecord),
 		lowering("last record of a required member", "last2", requiredMemberHangsAtTheLastRecord),
 		lowering("last record that is given up", "last3", lastRecordIsGivenUp),

@@ -120,19 +120,18 @@ func (w rollbackWorld) Settings(_ context.Context, topics []string) map[string]r
 	return all
 }
 
-func (w rollbackWorld) Groups(context.Context, []model.PartitionKey) (groups []rollback.Group, _ error) {
-	byName := map[string]*rollback.Group{}
+// Groups finds no pending offset, because the consumers of a story commit outside of transactions.
+func (w rollbackWorld) Groups(context.Context, []model.PartitionKey, func(string) bool) (groups []rollback.Group, _ error) {
+	subscriptions := map[string][]string{}
 	for _, c := range w.story.Consumers {
-		group := byName[c.Group]
-		if group == nil {
-			offsets := w.story.CommitsOf(c.Group)
-			group = &rollback.Group{Name: c.Group, Offsets: offsets, HasMembers: w.story.HasMembers(c.Group), Topics: map[string]bool{}}
-			byName[c.Group] = group
-			groups = append(groups, *group)
-		}
+		topics := subscriptions[c.Group]
 		if c.Running && !c.Assigns {
-			group.Topics[c.Topic.Name] = true
+			topics = append(topics, c.Topic.Name)
 		}
+		subscriptions[c.Group] = topics
+	}
+	for _, name := range slices.Sorted(maps.Keys(subscriptions)) {
+		groups = append(groups, rollback.Group{Name: name, Offsets: w.story.CommitsOf(name), HasMembers: w.story.HasMembers(name), Topics: subscriptions[name]})
 	}
 	return groups, nil
 }
