@@ -50,6 +50,12 @@ func ParseChange(text string) (Change, error) {
 // String returns "name=value".
 func (c Change) String() string { return c.Name + "=" + c.Value }
 
+// alone returns the settings in which only this change is set.
+func (c Change) alone() (s model.Settings) {
+	c.apply(&s)
+	return s
+}
+
 // numericConfigs has the values that brokers accept for each config, and how it changes the settings.
 var numericConfigs = map[string]struct {
 	least, most int64

@@ -23,7 +23,7 @@ func TestRejectionsDependOnTheRelease(t *testing.T) {
 			t.Fatal(err)
 		}
 		q := Question{Changes: []Change{change}, Release: map[model.BrokerID]model.Release{1: c.release, 2: c.release}}
-		if got := q.inputCaveats(nil); (len(got) == 1) != c.rejected {
+		if got := q.rejections(); (len(got) == 1) != c.rejected {
 			t.Errorf("%s on %v: %q", c.change, c.release, got)
 		}
 	}

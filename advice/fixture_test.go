@@ -107,7 +107,14 @@ func (c *cluster) poll() *lowering.Poll {
 // blindSpots returns what whatif cannot tell about the topic t, whatever the change.
 func blindSpots(s *model.Snapshot, report *forecast.Report) []string {
 	p := &lowering.Poll{Snapshot: s, Report: report, Readers: &unread.Requirements{}}
-	return advice.WhatIf(advice.Question{Topic: "t", Poll: p}, []forecast.Log{hourly()}, noon).Unsure
+	return texts(advice.WhatIf(advice.Question{Topic: "t", Poll: p}, []forecast.Log{hourly()}, noon).Unsure)
+}
+
+func texts(caveats []advice.Caveat) (all []string) {
+	for _, c := range caveats {
+		all = append(all, c.Text)
+	}
+	return all
 }
 
 // findings reviews the cluster with the lags that an exporter has after its first poll.

@@ -126,7 +126,7 @@ func TestWhatIfWithoutAKnownConsumer(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l := hourly(c.readers...)
 			l.Arriving = c.arriving
-			result := answers.NewWhatIf([]advice.Outcome{advice.WhatIf(propose(t, c.change), []forecast.Log{l}, noon)}, 2)
+			result := answers.NewWhatIf([]advice.Outcome{advice.WhatIf(propose(t, c.change), []forecast.Log{l}, noon)}, 2, false)
 			var text strings.Builder
 			if err := result.Summary(&text, noon); err != nil {
 				t.Fatal(err)
@@ -150,7 +150,7 @@ func TestWhatIfNamesChangesThatATieredTopicRejects(t *testing.T) {
 		l := hourly(reader("g", 950, second))
 		l.Settings.Tiered, l.Settings.LocalRetentionMs, l.Settings.LocalRetentionBytes = true, 2*hour, -1
 		out := advice.WhatIf(propose(t, change), []forecast.Log{l}, noon)
-		if strings.Contains(strings.Join(out.Unsure, "\n"), "brokers reject") != rejected {
+		if strings.Contains(strings.Join(texts(out.Unsure), "\n"), "brokers reject") != rejected {
 			t.Errorf("%s: %q", change, out.Unsure)
 		}
 		if out.Smallest.RetentionMs != model.Known(2*hour) || out.Smallest.RetentionBytes != model.Known[model.Bytes](-1) {

@@ -142,7 +142,8 @@ func pairsOf(p *lowering.Poll, topic string) (r topicPairs) {
 			}
 			counts = true
 			if r.unknown == "" {
-				r.unknown = cmp.Or(unknownOffset(f), missingOffset(f))
+				doubt, _ := unknownOffset(f)
+				r.unknown = cmp.Or(doubt.Text, missingOffset(f))
 			}
 		}
 		if counts {

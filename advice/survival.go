@@ -3,6 +3,8 @@ package advice
 // This file says for how long readers may be down without a loss.
 
 import (
+	"slices"
+
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -88,11 +90,14 @@ type Survival struct {
 	OffsetsLast model.Millis
 }
 
-func survivalOf(t readers.Topic, logs []changedLog, report *forecast.Report) Survival {
+func (s Survival) isShortened() bool { return s.After.Or(model.UnlimitedAge) < s.Before.Or(0) }
+
+// survivalOf leaves out the groups whose loss is accepted.
+func survivalOf(t readers.Topic, logs []changedLog, report *forecast.Report, accepted []string) Survival {
 	out := Survival{OffsetsLast: model.UnlimitedAge}
 	var usual topicconfig.Limits
 	for _, r := range t.Readers {
-		if r.Standing.IsExpected() {
+		if r.Standing.IsExpected() && !slices.Contains(accepted, r.Group) {
 			out.HasReaders, usual = true, usual.Longest(lagBeforeOutage(r))
 			out.OffsetsLast = min(out.OffsetsLast, offsetsLast(t, r, report).Or(model.UnlimitedAge))
 		}

@@ -1,8 +1,7 @@
 package advice
 
 import (
-	"cmp"
-	"fmt"
+	"maps"
 	"slices"
 
 	"kafka-retention-exporter/advice/lowering"
@@ -16,8 +15,9 @@ import (
 
 // Question is the input of WhatIf: a topic and the proposed config changes.
 type Question struct {
-	Topic   string
-	Changes []Change
+	Proposal
+	// FromFile is set if only the effect of the change counts, and not whether its values suffice.
+	FromFile bool
 	// Factor is the multiple of the largest lag that Outcome.Smallest covers.
 	Factor float64
 	// Seen is the largest lag seen earlier, if any.
@@ -28,8 +28,10 @@ type Question struct {
 	Poll *lowering.Poll
 	// AcceptLoss has the groups whose unread records the operator gives up.
 	AcceptLoss []string
+	// AcceptsNoReader is set if the operator says that the topic needs no known reader.
+	AcceptsNoReader bool
 	// Unsure lists the lookups that have failed.
-	Unsure []string
+	Unsure []Caveat
 	// Release is each broker's Kafka release; see ReleasesOf.
 	Release map[model.BrokerID]model.Release
 	// Consumed is set if a group reads the topic, even one without a committed offset; see Consumed.
@@ -43,8 +45,13 @@ type Question struct {
 
 // Outcome is the predicted effect of config changes on one topic.
 type Outcome struct {
-	Topic      string
-	Changes    []Change
+	Topic   string
+	Changes []Change
+	Deletes bool
+	// IsUnchanged is set if a file leaves the topic as it is. No other field is then set.
+	IsUnchanged bool
+	// IsHarmless is set if the change deletes no record sooner, and does not shorten the outage that the readers survive.
+	IsHarmless bool
 	Partitions []RetentionCheck
 	Losing     []Loss   // sorted by group and partition; a loss of a group that only may read comes with an entry in Unsure
 	Safe       []string // groups with a committed offset and no predicted or possible loss, sorted
@@ -53,13 +60,18 @@ type Outcome struct {
 	Pending  []Loss
 	Smallest Smallest
 	Survival Survival
-	Unsure   []string // missing information; unless empty, Safe is not reliable
+	Unsure   []Caveat // missing information; unless empty, Safe is not reliable
 	// Empties is set if the changes delete every record at the next retention check, or keep new ones
 	// for less than a second.
 	Empties bool
 	// Notes name the earlier lags that exceed the new limits, and what was assumed.
-	Notes []string
-	// NotFound is set if the brokers say that the topic does not exist. Unsure then says only that.
+	Notes []Caveat
+	// Accepted has the groups that would have objected, and GivenUp their losses, as far as those can be counted.
+	Accepted []string
+	GivenUp  []Loss
+	// AcceptedNoReader is set if only the operator's word has cleared the doubt that no reader is known.
+	AcceptedNoReader bool
+	// NotFound is set if the brokers say that the topic does not exist. Unsure then says only that, or nothing for a new topic in a file.
 	NotFound bool
 }
 
@@ -82,34 +94,46 @@ type RetentionCheck struct {
 }
 
 // inputCaveats returns a caveat for each partition missing from logs, followed by q.Unsure.
-func (q Question) inputCaveats(logs []forecast.Log) []string {
+func (q Question) inputCaveats(logs []forecast.Log) []Caveat {
 	present := map[model.PartitionKey]bool{}
 	for _, l := range logs {
 		present[l.Key] = true
 	}
-	var out []string
-	for key := range q.Replicas {
-		if !present[key] && len(logs) > 0 {
-			out = append(out, fmt.Sprintf("%s/%d: its log start, end or settings were never read", key.Topic, key.Partition))
+	all := caveatsOf(kindRejected, slices.Concat(q.rejections(), q.localRejections(logs[0].Settings))...)
+	for _, key := range slices.SortedFunc(maps.Keys(q.Replicas), model.PartitionKey.Compare) {
+		if !present[key] {
+			all = append(all, partitionCaveat("partition_unread", key, "its log start, end or settings were never read"))
 		}
 	}
-	slices.Sort(out)
-	if len(logs) > 0 {
-		out = append(q.localRejections(logs[0].Settings), out...)
-	}
-	return slices.Concat(q.rejections(), out, q.Unsure)
+	return append(all, q.Unsure...)
 }
 
-// unknownOffsets returns a reason for each pair whose committed offset cannot be relied on. It leaves out the pairs that need
+// unknownOffsets returns a caveat for each pair whose committed offset cannot be relied on. It leaves out the pairs that need
 // not read, or whose missing offset has an objection of its own.
-func unknownOffsets(forecasts *forecast.TopicReport, n needs) (out []string) {
+func unknownOffsets(forecasts *forecast.TopicReport, n needs) (out []Caveat) {
 	for i := range forecasts.Pairs {
 		f := &forecasts.Pairs[i]
-		if why := unknownOffset(f); why != "" && dependsOnOffset(n[f.Key].Reason) {
-			out = append(out, why)
+		// A group whose offset has expired has an objection of its own, which the operator can accept.
+		if doubt, isUnknown := unknownOffset(f); isUnknown && !f.Position.HasExpired() && dependsOnOffset(n[f.Key].Reason) {
+			out = append(out, doubt)
 		}
 	}
 	return out
+}
+
+// unknownOffset says why a pair's committed offset cannot be relied on.
+func unknownOffset(f *forecast.Pair) (_ Caveat, isUnknown bool) {
+	if f.Status == forecast.StatusNeverCommitted || f.HasUncommittedBacklog() {
+		return Caveat{}, false
+	}
+	group, topic, partition := f.Key.Group, f.Key.Topic, f.Key.Partition
+	if age, isStale := f.Quality.StaleAge.Get(); isStale {
+		return groupCaveat("offset_stale", group, "its offset on %s/%d is %s old (stale)", topic, partition, human.Duration(age)), true
+	}
+	if reason, hasReason := f.Quality.Reason.Get(); hasReason && !f.Position.IsCommitted() {
+		return groupCaveat("offset_unknown", group, "its committed offset on %s/%d is unknown (%s)", topic, partition, reason), true
+	}
+	return Caveat{}, false
 }
 
 // dependsOnOffset reports whether the answer about a pair needs its committed offset.
@@ -117,23 +141,12 @@ func dependsOnOffset(reason unread.Reason) bool {
 	return reason == unread.InUse || reason == unread.Visitor || reason == unread.MayBeMarkers
 }
 
-// unknownOffset says why a pair's committed offset cannot be relied on, or returns "".
-func unknownOffset(f *forecast.Pair) string {
-	switch reason, unknown := f.Quality.Reason.Get(); {
-	case f.Status == forecast.StatusNeverCommitted, f.HasUncommittedBacklog():
-	case f.Quality.StaleAge.IsKnown():
-		return fmt.Sprintf("group %s: its offset on %s/%d is %s old (stale)", f.Key.Group, f.Key.Topic, f.Key.Partition, human.Duration(f.Quality.StaleAge.Or(0)))
-	case unknown && !f.Position.IsCommitted():
-		return fmt.Sprintf("group %s: its committed offset on %s/%d is unknown (%s)", f.Key.Group, f.Key.Topic, f.Key.Partition, reason)
-	}
-	return ""
-}
-
 // Loss is what one group would lose on one partition.
 type Loss struct {
 	Group    string
 	Key      model.PartitionKey
-	From, To model.Offset // the unread offsets [From, To) are deleted
+	From, To model.Offset // the unread offsets [From, To) are deleted, as far as the estimated segments show
+	Unread   model.Offset // all offsets in the log that the group has not read
 	Bytes    model.Bytes
 	// UpTo is the largest timestamp deleted.
 	UpTo         model.Maybe[model.Instant]
@@ -143,8 +156,7 @@ type Loss struct {
 	BytesUnknown bool
 }
 
-// Records returns an upper bound on the records lost. It includes transaction markers and compacted
-// offsets.
+// Records estimates the records lost. It includes transaction markers and compacted offsets.
 func (l Loss) Records() model.Offset { return l.To - l.From }
 
 // Smallest is the smallest retention that covers the lag of every known group, times
@@ -160,29 +172,52 @@ type Smallest struct {
 // WhatIf predicts what the next retention check would delete if the config were changed now, and
 // what each group would lose then or later.
 func WhatIf(q Question, logs []forecast.Log, now model.Instant) Outcome {
-	out := Outcome{Topic: q.Topic, Changes: q.Changes}
-	if q.NotFound {
-		out.NotFound, out.Unsure = true, []string{"no such topic exists"}
-		return out
+	out := Outcome{Topic: q.Topic, Changes: q.Changes, Deletes: q.Deletes, NotFound: q.NotFound}
+	switch {
+	case q.NotFound && q.Resource != "":
+		text := q.Resource + " changes a topic that this cluster lacks, so the plan may be for another cluster"
+		out.Unsure = []Caveat{{Kind: "other_cluster", Subject: q.Topic, Text: text}}
+	case q.NotFound && q.FromFile: // A topic that is yet to be created has no records to lose, and nor has one that is gone already.
+		out.IsUnchanged = q.Deletes
+	case q.NotFound:
+		out.Unsure = []Caveat{{Kind: "not_found", Subject: q.Topic, Text: "no such topic exists"}}
+	case q.Deletes && q.Poll != nil:
+		out.addDeletion(q, now)
+	case len(logs) == 0:
+		unknown := Caveat{Kind: "topic_unknown", Subject: q.Topic, Text: "no such topic is known, or its offsets or config could not be read"}
+		out.Unsure = append([]Caveat{unknown}, q.Unsure...)
+	case slices.ContainsFunc(q.Unsure, func(c Caveat) bool { return c.Kind == kindDefaultUnknown }):
+		out.Unsure = q.Unsure // Any figure would be for a smaller change.
+	default:
+		out.addChanges(q, logs, now)
 	}
-	if len(logs) == 0 {
-		out.Unsure = slices.Concat([]string{"no such topic is known, or its offsets or config could not be read"}, q.inputCaveats(nil))
-		return out
-	}
+	return out
+}
+
+// addChanges judges the changes on each log of the topic. logs must not be empty.
+func (out *Outcome) addChanges(q Question, logs []forecast.Log, now model.Instant) {
 	forecasts := q.Poll.AsItIs(q.Topic)
 	needs := needsOf(q.Poll, q.Topic, forecasts)
-	out.Unsure = slices.Concat(q.inputCaveats(logs), unknownOffsets(forecasts, needs))
-	isUnsafe := map[string]bool{}
 	var changed []changedLog
 	for _, l := range logs {
 		counted, others := needs.divide(l, q.AcceptLoss)
 		l.Readers = counted
-		proposed := changedLog{l, applyChanges(l.Settings, q.Changes), q.nextCheck(l, now), now}
-		changed = append(changed, proposed)
-		out.addLog(proposed, others, isUnsafe)
+		changed = append(changed, changedLog{l, others, applyChanges(l.Settings, q.Changes), q.nextCheck(l, now), now})
 	}
 	topic := q.readersOf(changed)
+	out.Empties, out.Survival = empties(changed), survivalOf(topic, changed, q.Poll.Report, q.AcceptLoss)
 	question := loweringOf(q.Topic, changed, topic, forecasts)
+	question.OtherwiseSooner = question.OtherwiseSooner || out.Empties || out.Survival.isShortened()
+	out.IsHarmless = !lowering.MayDeleteSooner(q.Poll, question)
+
+	out.Unsure = slices.Concat(q.inputCaveats(logs), unknownOffsets(forecasts, needs))
+	isUnsafe := map[string]bool{}
+	for _, l := range changed {
+		out.addLog(l, isUnsafe)
+		if !q.FromFile || l.expiresSooner() { // A file that leaves the limits alone does not answer for them.
+			out.Unsure = append(out.Unsure, l.caveats()...)
+		}
+	}
 	for i := range out.Losing {
 		l := &out.Losing[i]
 		if l.Reason = needs.reasonOf(*l); l.Reason == unread.InUse {
@@ -190,9 +225,8 @@ func WhatIf(q Question, logs []forecast.Log, now model.Instant) Outcome {
 		}
 	}
 	question.Remarks = out.addHabits(topic, changed, question.Lower, isUnsafe)
-	out.Empties = empties(changed)
-	if len(isUnsafe) == 0 && !q.Consumed && slices.ContainsFunc(changed, changedLog.keepsLess) {
-		out.addNoConsumer()
+	if len(isUnsafe) == 0 && !q.Consumed && !out.IsHarmless {
+		out.addNoReader(q, out.effect())
 	}
 	for name, loses := range isUnsafe {
 		if !loses && !slices.Contains(q.AcceptLoss, name) {
@@ -200,38 +234,49 @@ func WhatIf(q Question, logs []forecast.Log, now model.Instant) Outcome {
 		}
 	}
 	slices.Sort(out.Safe)
-	question.Found.AddDetails(objection.Unseen, out.Unsure...)
-	out.Unsure = nil
 	out.decide(lowering.Judge(q.Poll, question), q.AcceptLoss)
-	slices.SortFunc(out.Losing, func(a, b Loss) int {
-		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Key.Partition, b.Key.Partition))
-	})
-	out.Smallest, out.Survival = q.smallest(question, changed), survivalOf(topic, changed, q.Poll.Report)
-	out.Notes = append(out.Notes, q.assumptions(changed, out.Safe)...)
-	return out
+	if out.IsHarmless {
+		out.dropDoubts(q)
+	}
+	out.Smallest = q.smallest(question, changed)
+	out.Notes = append(out.Notes, out.assumptions(q, changed)...)
 }
 
-// addLog adds what a change deletes of one log, and marks the groups that are not safe there. others are the readers that the log
-// leaves out. Only their losses count, and not what is unknown of them.
-func (out *Outcome) addLog(l changedLog, others []forecast.GroupOnLog, isUnsafe map[string]bool) {
+// dropDoubts deletes the doubts that do not count against a harmless change. Those are the doubts about a group. For a file,
+// they are all but a rejection by the brokers.
+func (out *Outcome) dropDoubts(q Question) {
+	out.Unsure = slices.DeleteFunc(out.Unsure, func(c Caveat) bool { return c.isOfGroup || q.FromFile && c.Kind != kindRejected })
+}
+
+// addLog adds what a change deletes of one log, and marks the groups that are not safe there.
+func (out *Outcome) addLog(l changedLog, isUnsafe map[string]bool) {
 	out.Partitions = append(out.Partitions, l.next)
-	out.Unsure = append(out.Unsure, l.caveats()...)
 	for _, r := range l.Readers {
 		isUnsafe[r.Group] = !l.evaluate(r, out) || isUnsafe[r.Group]
 	}
 	var ofOthers Outcome
-	for _, r := range others {
+	for _, r := range l.others {
 		isUnsafe[r.Group] = !l.evaluate(r, &ofOthers) || isUnsafe[r.Group]
 	}
 	out.Losing = append(out.Losing, ofOthers.Losing...)
 }
 
-func (out *Outcome) addNoConsumer() {
-	effect := "keeps fewer records"
+func (out *Outcome) effect() string {
 	if out.Empties {
-		effect = "empties the topic"
+		return "empties the topic"
 	}
-	out.Unsure = append(out.Unsure, "topic "+out.Topic+": no consumer is known, and the change "+effect)
+	return "keeps fewer records"
+}
+
+// addNoReader adds the doubt that a topic without a known reader may have an unknown one, unless the operator has ruled that out.
+func (out *Outcome) addNoReader(q Question, effect string) {
+	if q.AcceptsNoReader {
+		out.AcceptedNoReader = true
+		return
+	}
+	text := "topic " + q.Topic + ": no consumer is known, and the change " + effect +
+		". If nobody needs its records, add --accept-no-reader=" + human.ShellWord(q.Topic) + " to whatif"
+	out.Unsure = append(out.Unsure, Caveat{Kind: "no_reader", Subject: q.Topic, Text: text})
 }
 
 // minUsefulAge is the retention.ms below which a topic counts as empty. Such a value was usually meant

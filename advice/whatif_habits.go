@@ -1,6 +1,7 @@
 package advice
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -41,8 +42,12 @@ func (q Question) readersOf(logs []changedLog) readers.Topic {
 func (out *Outcome) addHabits(t readers.Topic, logs []changedLog, limits topicconfig.Limits, unsafe map[string]bool) (against readers.Judgement) {
 	first := logs[0]
 	question := readers.Outage(0)
-	if slices.ContainsFunc(logs, changedLog.keepsLess) {
+	if !out.IsHarmless {
 		question = readers.Cut()
+	}
+	if wait, isSooner := first.cleanerWaits().Get(); isSooner && !first.switchesCompactionOn() {
+		// A consumer that keeps up has read a record within two retention checks, before the cleaner can reach it.
+		limits = limits.Shortest(topicconfig.Limits{Age: max(wait, 2*first.Check), Size: topicconfig.Unlimited})
 	}
 	losing := map[string]bool{}
 	for _, l := range out.Losing {
@@ -63,7 +68,7 @@ func (out *Outcome) addHabits(t readers.Topic, logs []changedLog, limits topicco
 			out.Losing = append(out.Losing, Loss{Group: remark.Group, Key: first.Key, From: first.Marks.End, To: first.Marks.End, Cause: CauseHabit, BytesUnknown: true})
 			against, losing[remark.Group] = append(against, remark), true
 		}
-		out.Notes = append(out.Notes, remark.String())
+		out.Notes = append(out.Notes, Caveat{Kind: remark.Kind(), Subject: remark.Group, Text: remark.String()})
 	}
 	return against
 }
@@ -76,26 +81,29 @@ func activeLimits(s model.Settings) topicconfig.Limits {
 	}
 }
 
-// assumptions returns what the answer takes for granted about the groups.
-func (q Question) assumptions(logs []changedLog, safe []string) (notes []string) {
+// assumptions returns what the answer takes for granted about the groups and the producers.
+func (out *Outcome) assumptions(q Question, logs []changedLog) (notes []Caveat) {
 	for _, l := range logs {
 		for _, r := range l.Readers {
 			if r.Status == forecast.StatusActive && r.Rate == model.Known(0.0) {
-				notes = append(notes, "group "+r.Group+": it is behind and its rate is not known yet, so it is assumed to stop for a day")
+				notes = append(notes, groupCaveat("rate_unknown", r.Group, "it is behind and its rate is not known yet, so it is assumed to stop for a day"))
 			}
 		}
 	}
-	slices.Sort(notes)
+	slices.SortFunc(notes, func(a, b Caveat) int { return cmp.Compare(a.Subject, b.Subject) })
 	notes = slices.Compact(notes)
-	if !slices.ContainsFunc(logs, changedLog.tightened) {
+	if logs[0].changesTimestamps() {
+		notes = append(notes, caveatsOf("timestamp_type", "new records are assumed to be as old by the new timestamp type as by the present one")...)
+	}
+	if out.IsHarmless || !slices.ContainsFunc(logs, changedLog.expiresSooner) {
 		return notes
 	}
-	for _, group := range safe {
+	for _, group := range out.Safe {
 		if q.WithoutMembers[group] {
-			notes = append(notes, "group "+group+": it has no members, and must always return within the new limit")
+			notes = append(notes, groupCaveat("no_members", group, "it has no members, and must always return within the new limit"))
 		}
 	}
-	return append(notes, watchedNote(q.Usage.Watched))
+	return append(notes, caveatsOf("watched", watchedNote(q.Usage.Watched))...)
 }
 
 const aMinute = model.Millis(60_000)

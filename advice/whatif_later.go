@@ -1,8 +1,6 @@
 package advice
 
 import (
-	"fmt"
-
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 )
@@ -19,6 +17,7 @@ const (
 	CauseLaterCheck                  // a later one, once the segment is due
 	CauseCompaction                  // the log cleaner, if a later record has the same key
 	CauseHabit                       // a later check, when the group next has its usual lag; the offsets are unknown
+	CauseDeletion                    // the deletion of the topic
 )
 
 // String returns the value of the JSON field.
@@ -30,6 +29,8 @@ func (c LossCause) String() string {
 		return "compaction"
 	case CauseHabit:
 		return "habit"
+	case CauseDeletion:
+		return "topic_deleted"
 	}
 	return "next_check"
 }
@@ -37,6 +38,8 @@ func (c LossCause) String() string {
 // changedLog is a log with a proposed config.
 type changedLog struct {
 	forecast.Log
+	// others are the groups that only may read, or whose loss is accepted. Only their losses count, and not what is unknown of them.
+	others   []forecast.GroupOnLog
 	proposed model.Settings
 	next     RetentionCheck
 	now      model.Instant
@@ -44,7 +47,7 @@ type changedLog struct {
 
 // evaluate adds a group's loss on this log to out, and reports whether the group is safe.
 func (l changedLog) evaluate(r forecast.GroupOnLog, out *Outcome) (safe bool) {
-	loss, loses := lossOf(r, l.Log, l.next)
+	loss, loses := l.nextLoss(r)
 	unread := max(r.Position, l.Marks.Start) < l.Marks.End
 	if !loses && unread {
 		loss, loses = l.compactionLoss(r)
@@ -57,7 +60,7 @@ func (l changedLog) evaluate(r forecast.GroupOnLog, out *Outcome) (safe bool) {
 		loses = due && l.exceedsLimit(r) || soon && r.Rate.IsKnown()
 		switch {
 		case !soon && l.timestampUnknown(r):
-			out.Unsure = append(out.Unsure, fmt.Sprintf("group %s: the timestamps of its unread records on %s/%d are not known", r.Group, l.Key.Topic, l.Key.Partition))
+			out.Unsure = append(out.Unsure, groupCaveat("timestamps_unknown", r.Group, "the timestamps of its unread records on %s/%d are not known", l.Key.Topic, l.Key.Partition))
 			return false
 		case due && !loses:
 			out.Pending = append(out.Pending, loss)
@@ -69,11 +72,14 @@ func (l changedLog) evaluate(r forecast.GroupOnLog, out *Outcome) (safe bool) {
 	return !loses
 }
 
-// compactionLoss returns the unread records that switching compaction on exposes. Keys are not visible
-// with Describe ACLs, so these are all of them, unless the group reads them before their segment rolls.
+// compactionLoss returns the unread records that the log cleaner could remove sooner. Keys are not visible with Describe ACLs,
+// so these are all of them, unless the group reads them before the cleaner can reach them.
 func (l changedLog) compactionLoss(r forecast.GroupOnLog) (Loss, bool) {
+	wait, isSooner := l.cleanerWaits().Get()
 	active := len(l.Segments) - 1
-	if !l.switchesCompactionOn() || r.KeepsUp && r.Position >= l.Segments[active].Base {
+	isBeforeCleaner := r.KeepsUp && (r.Position >= l.Segments[active].Base || !l.switchesCompactionOn())
+	readsInTime := r.Lag.IsKnown() && l.leastFor(r).limits.Age <= wait
+	if !isSooner || isBeforeCleaner || readsInTime {
 		return Loss{}, false
 	}
 	return l.lossThrough(r, active, CauseCompaction), true
@@ -98,22 +104,6 @@ func (l changedLog) timestampUnknown(r forecast.GroupOnLog) bool {
 		}
 	}
 	return false
-}
-
-// tightened reports whether a proposed limit is new or lower than the current one.
-func (l changedLog) tightened() bool {
-	age, timed := l.proposed.TimeLimit()
-	size, sized := l.proposed.SizeLimit()
-	oldAge, wasTimed := l.Settings.TimeLimit()
-	oldSize, wasSized := l.Settings.SizeLimit()
-	return timed && (!wasTimed || age < oldAge) || sized && (!wasSized || size < oldSize)
-}
-
-// keepsLess reports whether the changes tighten a limit or switch compaction on.
-func (l changedLog) keepsLess() bool { return l.tightened() || l.switchesCompactionOn() }
-
-func (l changedLog) switchesCompactionOn() bool {
-	return l.proposed.Policy.Compacts() && !l.Settings.Policy.Compacts()
 }
 
 // laterLoss finds the first segment that is due before the group has read it. An unknown
@@ -144,7 +134,7 @@ func (l changedLog) lossThrough(r forecast.GroupOnLog, i int, cause LossCause) L
 	deleted := l.Segments[:i+1]
 	return Loss{
 		Group: r.Group, Key: l.Key, From: max(r.Position, l.Marks.Start), To: model.Upper(l.Segments, i, l.Marks.End),
-		Bytes: max(0, model.TotalSize(deleted)-r.Before), BytesUnknown: !l.Sized, UpTo: newestOf(deleted), Cause: cause,
+		Unread: l.Marks.End - max(r.Position, l.Marks.Start), Bytes: max(0, model.TotalSize(deleted)-r.Before), BytesUnknown: !l.Sized, UpTo: newestOf(deleted), Cause: cause,
 	}
 }
 

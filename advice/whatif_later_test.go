@@ -29,7 +29,7 @@ func oneSegment(lag model.Millis, progress forecast.Progress) forecast.Log {
 func runWhatIf(t *testing.T, l forecast.Log, changes ...string) (advice.Outcome, int, string) {
 	t.Helper()
 	out := advice.WhatIf(propose(t, changes...), []forecast.Log{l}, noon)
-	a := answers.NewWhatIf([]advice.Outcome{out}, 2)
+	a := answers.NewWhatIf([]advice.Outcome{out}, 2, false)
 	var text strings.Builder
 	if err := a.Table(&text); err != nil {
 		t.Fatal(err)
@@ -110,7 +110,7 @@ func TestWhatIfWithoutSizesDeletesTheActiveSegmentAndPrintsUnknown(t *testing.T)
 	l.Sized, l.Segments[0].Size, l.Readers[0].Before = false, 0, 0
 	_, exit, text := runWhatIf(t, l, "retention.ms=1000")
 	cells := strings.Join(strings.Fields(text), " ")
-	if exit != 1 || !strings.Contains(cells, "0 -> 1000 unknown unknown") || !strings.Contains(cells, "991 unknown") {
+	if exit != 1 || !strings.Contains(cells, "0 -> 1000 unknown unknown") || !strings.Contains(cells, "about 991 of 991 unread unknown") {
 		t.Errorf("exit %d:\n%s", exit, text)
 	}
 }

@@ -1,7 +1,6 @@
 package advice
 
 import (
-	"fmt"
 	"slices"
 
 	"kafka-retention-exporter/model"
@@ -71,41 +70,50 @@ func newestOf(segments []model.Segment) (newest model.Maybe[model.Instant]) {
 	return newest
 }
 
-// lossOf returns a group's loss if the next retention check runs as late as possible, or false if
+// nextLoss returns a group's loss if the next retention check runs as late as possible, or false if
 // there is none.
-func lossOf(r forecast.GroupOnLog, l forecast.Log, p RetentionCheck) (Loss, bool) {
+func (l changedLog) nextLoss(r forecast.GroupOnLog) (Loss, bool) {
+	p := l.next
 	from := max(r.Position, p.Start)
 	if from >= p.Furthest {
 		return Loss{}, false
 	}
-	return Loss{
-		Group: r.Group, Key: l.Key, From: from, To: p.Furthest, Bytes: max(0, p.maxBytes-r.Before), UpTo: p.UpTo,
-		At: model.Known(p.At), BytesUnknown: p.BytesUnknown,
-	}, true
+	loss := Loss{
+		Group: r.Group, Key: l.Key, From: from, To: p.Furthest, Unread: l.Marks.End - from,
+		Bytes: max(0, p.maxBytes-r.Before), UpTo: p.UpTo, At: model.Known(p.At), BytesUnknown: p.BytesUnknown,
+	}
+	// The last of some estimated segments may stand for many. The backlog is then taken to have arrived at an even rate.
+	age, isTimed := l.proposed.TimeLimit()
+	reachesLastSegment := p.Furthest >= l.Segments[len(l.Segments)-1].Base
+	if lag := r.Lag.Or(0); !l.Laid && isTimed && reachesLastSegment && lag > age {
+		share := float64(lag-age) / float64(lag)
+		loss.To = max(loss.To, from+model.Offset(share*float64(loss.Unread)))
+		loss.Bytes = max(loss.Bytes, model.Bytes(share*float64(l.unreadBytes(r))))
+	}
+	return loss, true
 }
 
 // caveats lists the missing information that makes the result for a log uncertain.
-func (l changedLog) caveats() (out []string) {
+func (l changedLog) caveats() (out []Caveat) {
 	set := l.proposed
 	_, timed := set.TimeLimit()
 	_, sized := set.SizeLimit()
-	name := fmt.Sprintf("%s/%d", l.Key.Topic, l.Key.Partition)
 	switch {
-	case !timed && !sized:
+	case !timed && !sized, len(l.Readers) == 0: // The groups that only may read object whatever the segments are.
 		return nil
 	case set.Tiered:
-		return []string{name + ": the topic is tiered, and its remote segments are not visible"}
+		return []Caveat{partitionCaveat("tiered", l.Key, "the topic is tiered, and its remote segments are not visible")}
 	case l.Settings.Policy.Compacts():
-		return []string{name + ": the log is compacted, so its segment boundaries are unknown"}
+		return []Caveat{partitionCaveat("compacted", l.Key, "the log is compacted, so its segment boundaries are unknown")}
 	}
 	if !l.Laid && !set.Nominal && slices.ContainsFunc(l.Readers, l.dependsOnSegments) {
-		out = append(out, name+": some of its segment boundaries are unknown")
+		out = append(out, partitionCaveat("segments_unknown", l.Key, "some of its segment boundaries are unknown"))
 	}
 	if sized && !l.Sized {
-		out = append(out, name+": sizes cannot be read, and retention.bytes is set")
+		out = append(out, partitionCaveat("sizes_unknown", l.Key, "sizes cannot be read, and retention.bytes is set"))
 	}
 	if last := l.Segments[len(l.Segments)-1]; timed && !last.HasTimestamp && l.Marks.Start < l.Marks.End {
-		out = append(out, name+": its record timestamps are unknown")
+		out = append(out, partitionCaveat("log_timestamps_unknown", l.Key, "its record timestamps are unknown"))
 	}
 	return out
 }

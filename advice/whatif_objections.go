@@ -3,10 +3,10 @@ package advice
 // This file passes the losses that WhatIf has worked out to package lowering, which decides.
 
 import (
+	"cmp"
 	"slices"
 
 	"kafka-retention-exporter/advice/lowering"
-	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/objection"
@@ -60,44 +60,49 @@ func (n needs) reasonOf(l Loss) unread.Reason {
 	return records.Reason
 }
 
-// loweringOf returns the question that some changed logs pose, without any objection of its own. logs must not be empty.
-func loweringOf(topic string, logs []changedLog, habits readers.Topic, forecasts *forecast.TopicReport) lowering.Question {
-	q := lowering.Question{
-		Asker: lowering.WhatIf, Topic: topic, Forecasts: forecasts, Habits: habits,
-		Present: activeLimits(logs[0].Settings), Lower: activeLimits(logs[0].proposed),
-	}
-	for _, l := range logs {
-		q.Present, q.Lower = q.Present.Longest(activeLimits(l.Settings)), q.Lower.Shortest(activeLimits(l.proposed))
-		q.OtherwiseSooner = q.OtherwiseSooner || l.switchesCompactionOn()
-	}
-	if !slices.ContainsFunc(logs, changedLog.keepsLess) {
-		q.Present = q.Lower // Brokers with different defaults do not make a change a lower one.
-	}
-	return q
-}
-
 // decide leaves in Losing only the groups that object, and words the objections.
 func (out *Outcome) decide(all objection.List, accepted []string) {
 	remaining, givenUp := all.Accepting(accepted)
-	objecting := remaining.Blocking().Groups()
-	objects := func(group string) bool {
-		_, found := slices.BinarySearch(objecting, group)
-		return found
+	if out.IsHarmless {
+		givenUp = nil // The change itself takes nothing from these groups.
 	}
-	out.Losing = slices.DeleteFunc(out.Losing, func(l Loss) bool { return !objects(l.Group) })
-	out.Safe = slices.DeleteFunc(out.Safe, objects)
+	slices.SortFunc(out.Losing, func(a, b Loss) int {
+		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Key.Partition, b.Key.Partition))
+	})
+	objecting := remaining.Blocking().Groups()
+	out.Accepted = givenUp.Groups()
+	out.GivenUp, out.Losing = lossesOf(out.Accepted, out.Losing), lossesOf(objecting, out.Losing)
+	out.Safe = slices.DeleteFunc(out.Safe, func(group string) bool { return hasGroup(objecting, group) })
 	// The doubts about a group that would lose records add nothing.
 	losing := remaining.With(objection.Blocks).Groups()
 	doubts := slices.DeleteFunc(remaining.With(objection.Doubts), func(o objection.Objection) bool {
-		_, loses := slices.BinarySearch(losing, o.Group)
-		return loses && o.CanBeAccepted()
+		return hasGroup(losing, o.Group) && o.CanBeAccepted()
 	})
+	var caveats []Caveat
 	for _, text := range wording.Objections(doubts, namesInObjection) {
-		out.Unsure = append(out.Unsure, text.Explained("whatif"))
+		caveats = append(caveats, caveatOf(text, text.Explained("whatif")))
 	}
-	for _, clause := range wording.Clauses(givenUp, len(accepted)) {
-		out.Notes = append(out.Notes, "--accept-loss gives up unread records, because "+clause)
+	out.Unsure = append(caveats, out.Unsure...)
+	for _, text := range wording.Objections(givenUp, len(accepted)) {
+		note := caveatOf(text, "--accept-loss gives up unread records, because "+text.Clause)
+		note.Kind = "accepted"
+		out.Notes = append(out.Notes, note)
 	}
+}
+
+// caveatOf returns the caveat for an objection. Its subject is the first group that it names.
+func caveatOf(o wording.Objection, text string) Caveat {
+	return Caveat{Kind: o.First.Kind.String(), Subject: o.First.Group, Text: text, isOfGroup: !o.First.OfTopic}
+}
+
+func hasGroup(sorted []string, group string) bool {
+	_, found := slices.BinarySearch(sorted, group)
+	return found
+}
+
+// lossesOf returns the losses of some groups, which must be sorted.
+func lossesOf(groups []string, all []Loss) []Loss {
+	return slices.DeleteFunc(slices.Clone(all), func(l Loss) bool { return !hasGroup(groups, l.Group) })
 }
 
 // groupAgainst returns a group whose unread records or skips speak against some limits. It leaves out the habits.

@@ -33,7 +33,7 @@ func TestWhatIfNamesWhatDecidesTheSmallestRetention(t *testing.T) {
 			}
 			outcome := advice.WhatIf(propose(t, "retention.ms=1000"), []forecast.Log{l}, noon)
 			var text strings.Builder
-			if err := answers.NewWhatIf([]advice.Outcome{outcome}, 2).Summary(&text, noon); err != nil {
+			if err := answers.NewWhatIf([]advice.Outcome{outcome}, 2, false).Summary(&text, noon); err != nil {
 				t.Fatal(err)
 			}
 			for want := range strings.SplitSeq(c.want, "|") {

@@ -22,7 +22,7 @@ var serviceLink = regexp.MustCompile(`_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT(_\
 var commandLineOnly = map[string][]string{
 	recoverCommand:  {"execute", "rewind", "ignore-disk"},
 	rollbackCommand: {"execute", "topic", "all", "accept-loss"},
-	whatIfCommand:   {"accept-loss"},
+	whatIfCommand:   {"accept-loss", "accept-no-reader"},
 	releaseCommand:  {"topic", "all", "force"},
 }
 

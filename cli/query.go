@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/query/selector"
 	"kafka-retention-exporter/verdict/alertconfig"
@@ -30,19 +31,21 @@ const (
 
 // querySettings holds the flags of check, whatif, plan and report.
 type querySettings struct {
-	from       string // URL of a running exporter
-	output     string // table or json
-	detail     bool
-	within     time.Duration
-	outage     time.Duration
-	since      time.Duration
-	only       selector.Selector // as it was typed
-	topic      string
-	set        []string
-	fromFile   string
-	factor     float64
-	rate       float64
-	acceptLoss []string
+	from           string // URL of a running exporter
+	output         string // table or json
+	detail         bool
+	within         time.Duration
+	outage         time.Duration
+	since          time.Duration
+	only           selector.Selector // as it was typed
+	topic          string
+	set            []string
+	fromFiles      []string
+	beforeFiles    []string
+	factor         float64
+	rate           float64
+	acceptLoss     []string
+	acceptNoReader []string
 }
 
 // subcommands defines serve, check, whatif and plan.
@@ -57,11 +60,13 @@ func (c *commandLine) subcommands() {
 
 	whatIf := c.app.Command(whatIfCommand, "Show what a topic config change would delete, and which groups would lose records at the next retention check, later or through compaction. Changes nothing. Exits with 0 if no group would, 1 if one would, and 2 on an error or an unknown result.")
 	whatIf.Flag("topic", "Topic whose config would change.").StringVar(&q.topic)
-	whatIf.Flag("set", "Proposed topic config, such as retention.ms=7d,retention.bytes=10GiB. Repeatable.").StringsVar(&q.set)
-	whatIf.Flag("from-file", "YAML file with Strimzi KafkaTopic resources, or that maps topics to proposed configs. Replaces --topic and --set.").StringVar(&q.fromFile)
+	whatIf.Flag("set", "Proposed topic config, such as retention.ms=7d,retention.bytes=10GiB. The value default removes an override. Repeatable.").StringsVar(&q.set)
+	whatIf.Flag("from-file", "File with Strimzi KafkaTopic resources, a Terraform plan as JSON, or a map of topics to configs, or - for standard input. Replaces --topic and --set. A change in it that deletes nothing sooner exits with 0. Repeatable.").PlaceHolder("FILE").StringsVar(&q.fromFiles)
+	whatIf.Flag("before-file", "File with the KafkaTopic resources from before the change, so that a deleted one counts. Repeatable.").PlaceHolder("FILE").StringsVar(&q.beforeFiles)
 	whatIf.Flag("factor", "Safety factor: the smallest safe retention is this multiple of the largest lag.").Default("2").SetValue(parseInto(&q.factor, input.Factor))
 	whatIf.Flag("outage", "Also exit with 1 if the readers would not survive an outage of this length after the change, such as 1d.").SetValue(parseInto(&q.outage, input.Outage))
 	q.acceptLossFlag(whatIf)
+	whatIf.Flag("accept-no-reader", "Accept for this run that no reader of this topic is known. Takes an exact name. Repeatable.").PlaceHolder("TOPIC").StringsVar(&q.acceptNoReader)
 
 	plan := c.app.Command(planCommand, "Estimate the steady-state disk usage of topics or, with --outage, the retention that they need if their readers stop. Exits with 0 if all is well, 1 if a volume fills up before --within has passed or a retention is too short for --outage, and 2 on an error or an unknown result.")
 	plan.Flag("within", "Count a volume that fills up within this time as a risk.").Default("90d").SetValue(parseInto(&q.within, input.PositiveDuration))
@@ -107,18 +112,18 @@ func isQuery(command string) bool {
 type backend interface {
 	Check(ctx context.Context, within time.Duration) (answers.Check, error)
 	CheckJSON(ctx context.Context, within time.Duration) (exit int, write func(io.Writer) error, err error)
-	WhatIf(ctx context.Context, trials []command.Trial, factor float64) (answers.WhatIf, error)
+	WhatIf(ctx context.Context, request query.WhatIfRequest) (answers.WhatIf, error)
 	Plan(ctx context.Context, rate float64, settings []string, within time.Duration) (answers.Plan, error)
 	PlanOutage(ctx context.Context, outage, within time.Duration) (answers.OutagePlan, error)
 }
 
 // runQuery runs check, whatif or plan, prints the result and returns its exit code.
 func runQuery(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io.Writer) (exit int, err error) {
-	trials, err := s.prepareQuery(stderr)
+	request, err := s.prepareQuery(stderr)
 	if err != nil {
 		return answers.ExitUnsure, err
 	}
-	write, exit, err := s.evaluate(ctx, env, trials)
+	write, exit, err := s.evaluate(ctx, env, request)
 	if err != nil {
 		return answers.ExitUnsure, err
 	}
@@ -129,8 +134,8 @@ func runQuery(ctx context.Context, s *settings, env login.Lookup, stdout, stderr
 }
 
 // evaluate returns a function that prints the result, and the exit code.
-func (s *settings) evaluate(ctx context.Context, env login.Lookup, trials []command.Trial) (write func(io.Writer) error, exit int, _ error) {
-	b, done, err := s.openBackend(ctx, env, trials)
+func (s *settings) evaluate(ctx context.Context, env login.Lookup, request query.WhatIfRequest) (write func(io.Writer) error, exit int, _ error) {
+	b, done, err := s.openBackend(ctx, env, request)
 	if err != nil {
 		return nil, answers.ExitUnsure, err
 	}
@@ -142,11 +147,7 @@ func (s *settings) evaluate(ctx context.Context, env login.Lookup, trials []comm
 		}
 		return q.check(ctx, b)
 	case whatIfCommand:
-		out, err := b.WhatIf(ctx, trials, q.factor)
-		out = out.Surviving(model.MillisOf(q.outage))
-		if q.fromFile != "" { // The file describes what the cluster should have, whereas a missing --topic is a mistake.
-			out = out.AllowingNewTopics()
-		}
+		out, err := b.WhatIf(ctx, request)
 		return q.printer(out), out.Exit, err
 	default:
 		if q.outage > 0 {
@@ -173,7 +174,7 @@ func (q querySettings) check(ctx context.Context, b backend) (write func(io.Writ
 	return q.printer(out), out.Exit, err
 }
 
-func (s *settings) openBackend(ctx context.Context, env login.Lookup, trials []command.Trial) (b backend, done func(), err error) {
+func (s *settings) openBackend(ctx context.Context, env login.Lookup, request query.WhatIfRequest) (b backend, done func(), err error) {
 	only, err := s.query.selector()
 	if err != nil {
 		return nil, nil, err
@@ -193,13 +194,13 @@ func (s *settings) openBackend(ctx context.Context, env login.Lookup, trials []c
 		}
 	}
 	var scope command.Scope // plan needs the growth of every log on a volume.
-	for _, t := range trials {
-		scope.Topics = append(scope.Topics, t.Topic)
-	}
-	switch s.command {
-	case whatIfCommand:
+	switch {
+	case request.FromFile:
+		scope.File = model.Known(request.Proposals)
+	case s.command == whatIfCommand:
+		scope.Topics = []string{s.query.topic}
 		scope.Only.Topics = scope.Topics
-	case checkCommand:
+	case s.command == checkCommand:
 		scope.Only = only
 	}
 	cluster, err := s.look(ctx, config, scope)

@@ -5,26 +5,31 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/cli/command"
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/cli/topicfile"
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/selector"
 )
 
 // prepareQuery validates a query's flags before any connection is made, and notes on stderr what it
-// ignores. For whatif it returns the changes to try.
-func (s *settings) prepareQuery(stderr io.Writer) ([]command.Trial, error) {
-	trials, skipped, err := s.trials()
-	for i := range trials {
-		trials[i].AcceptLoss = s.query.acceptLoss
+// ignores. For whatif it returns what is asked.
+func (s *settings) prepareQuery(stderr io.Writer) (query.WhatIfRequest, error) {
+	q := s.query
+	proposals, skipped, err := s.proposals()
+	request := query.WhatIfRequest{
+		Proposals: proposals, FromFile: len(q.fromFiles) > 0, Factor: q.factor, Outage: model.MillisOf(q.outage),
+		AcceptLoss: q.acceptLoss, AcceptNoReader: q.acceptNoReader,
 	}
 	for _, note := range slices.Concat(s.ignoredWithFrom(), skipped) {
 		fmt.Fprintf(stderr, "%s: note: %s\n", program, note)
 	}
-	return trials, err
+	return request, err
 }
 
 // ignoredWithFrom names the settings that would change the result but cannot apply to a running exporter. They are
@@ -74,21 +79,27 @@ func (s *settings) queryFilter(only selector.Selector) query.Filter {
 	return f
 }
 
-func (s *settings) trials() (trials []command.Trial, notes []string, err error) {
+func (s *settings) proposals() (_ []advice.Proposal, notes []string, err error) {
 	q := s.query
 	switch {
 	case s.command == planCommand && q.outage > 0 && (len(q.set) > 0 || q.rate != 0):
 		return nil, nil, query.ErrOutageWithAssumptions
 	case s.command == planCommand && q.from == "": // do not poll first; an exporter rejects at once
-		_, err = query.ParseChanges(q.set)
+		_, err = query.ParseValues(q.set)
 		return nil, nil, err
 	case s.command != whatIfCommand:
 		return nil, nil, nil
-	case q.fromFile != "" && (q.topic != "" || len(q.set) > 0):
+	case len(q.fromFiles) > 0 && (q.topic != "" || len(q.set) > 0):
 		return nil, nil, errors.New("from-file: cannot be combined with --topic or --set")
-	case q.fromFile != "":
-		return command.ReadTrialFile(q.fromFile)
+	case len(q.fromFiles) > 0:
+		return topicfile.Read(q.fromFiles, q.beforeFiles, os.Stdin)
+	case len(q.beforeFiles) > 0:
+		return nil, nil, errors.New("before-file: needs --from-file, with the resources after the change")
+	case q.topic == "":
+		return nil, nil, errors.New("topic: want the name of a topic")
+	case len(q.set) == 0:
+		return nil, nil, fmt.Errorf("set: want a proposed config for %s, such as retention.ms=3600000", q.topic)
 	}
-	t, err := command.NewTrial(q.topic, q.set)
-	return []command.Trial{t}, nil, err
+	changes, err := query.ParseChanges(q.set)
+	return []advice.Proposal{{Topic: q.topic, Changes: changes}}, nil, err
 }

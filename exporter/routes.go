@@ -54,6 +54,7 @@ func (r *Runtime) fixedRoutes(status *statuspage.Pages, pages limiter) *http.Ser
 	routes := map[string]http.Handler{
 		"/api/v1/forecasts":    pages.limit(v1.ServeForecasts),
 		"/api/v1/losses":       pages.limit(v1.ServeLosses),
+		"/api/v1/configs":      pages.limit(v1.ServeConfigs),
 		"/api/v1/history":      pages.limit(v1.ServeHistory),
 		"/api/v1/recovery":     recoveries.limit(v1.ServeRecovery),
 		"/api/v1/rollback":     recoveries.limit(v1.ServeRollback),

@@ -34,6 +34,15 @@ func ParseChanges(settings []string) (changes []advice.Change, err error) {
 	return changes, nil
 }
 
+// ParseValues is ParseChanges for a calculation that needs each value, and does not ask the brokers for their defaults.
+func ParseValues(settings []string) ([]advice.Change, error) {
+	changes, err := ParseChanges(settings)
+	if i := slices.IndexFunc(changes, advice.Change.Removes); i >= 0 {
+		return nil, fmt.Errorf("%s: want a value, because only the command whatif looks up the brokers' default", changes[i].Name)
+	}
+	return changes, err
+}
+
 func splitSettings(text string) (settings []string) {
 	const padding = ",;'\" \t\r\n"
 	text = strings.TrimLeft(text, padding)

@@ -43,9 +43,21 @@ func (r *LogReader) lacks(ctx context.Context, topic string) bool {
 	return r.LacksTopic(ctx, topic)
 }
 
+// inherited returns what each broker with a replica would give a topic without its overrides.
+func (r *LogReader) inherited(ctx context.Context, topic string) []model.Inherited {
+	if r.Defaults == nil {
+		return nil
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
+	defer cancel()
+	return r.Defaults(ctx, topic)
+}
+
 // read returns a topic's logs after locating their segments and the first record that survives the
 // changes. If the lookups for that record fail, unsure says why.
-func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Change, at model.Instant) (logs []forecast.Log, unsure []string) {
+func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Change, at model.Instant) (logs []forecast.Log, unsure []advice.Caveat) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
@@ -59,7 +71,7 @@ func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Cha
 		return advice.Cutoffs(changes, e.LogsWithoutReaders(topic, at))
 	}})
 	for _, p := range failures {
-		unsure = append(unsure, "a timestamp lookup failed: "+cmp.Or(p.Detail, p.Cause))
+		unsure = append(unsure, advice.Caveat{Kind: "lookup_failed", Text: "a timestamp lookup failed: " + cmp.Or(p.Detail, p.Cause)})
 	}
 	return e.Logs(topic, at), slices.Compact(unsure)
 }

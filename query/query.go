@@ -1,7 +1,6 @@
 package query
 
 import (
-	"context"
 	"time"
 
 	"kafka-retention-exporter/advice"
@@ -78,32 +77,6 @@ func withoutOffsets(r *engine.Result, filter Filter, within model.Millis) (group
 		}
 	}
 	return groups, risks
-}
-
-// WhatIf returns what changes to a topic's config would delete. q has what the operator asks, and WhatIf adds
-// what the exporter knows. It is the only query that waits for brokers.
-func WhatIf(ctx context.Context, r *engine.Result, now model.Instant, logs *LogReader, q advice.Question) advice.Outcome {
-	topic, changes := q.Topic, q.Changes
-	if r.Report == nil {
-		return advice.WhatIf(q, nil, now)
-	}
-	if _, isWatched := r.Snapshot.Topics[topic]; !isWatched && logs.lacks(ctx, topic) {
-		q.NotFound = true
-		return advice.WhatIf(q, nil, now)
-	}
-	q.Seen, q.Usage = r.Habits.LargestLag(topic), r.Habits.Readers(topic, r.Snapshot, r.Report)
-	q.WithoutMembers = map[string]bool{}
-	for i := range r.Verdicts {
-		if v := &r.Verdicts[i]; v.Topic == topic {
-			q.WithoutMembers[v.Group] = !r.Snapshot.Groups[v.Group].HasMembers()
-		}
-	}
-	q.Replicas = advice.ReplicasOf(r.Snapshot, topic)
-	q.Release = advice.ReleasesOf(r.Snapshot)
-	q.Consumed = advice.Consumed(r.Snapshot, topic) && !onlyLeftOut(q.Usage)
-	topicLogs, failedLookups := logs.read(ctx, topic, changes, now)
-	q.Poll, q.Unsure = r.Poll(), failedLookups
-	return advice.WhatIf(q, topicLogs, now)
 }
 
 // Plan returns the disk space that logs need, and whether a volume fills up within a horizon.

@@ -53,6 +53,8 @@ var effects = map[objection.Kind][askers]objection.Effect{
 	objection.Unverified:        {named, doubts, named},
 	objection.Absent:            {named, ignored, ignored},
 	objection.Joining:           {ignored, ignored, delays},
+	objection.MustReadTopic:     {ignored, blocks, ignored},
+	objection.MayReadTopic:      {ignored, doubts, ignored},
 	objection.Settling:          {blocks, ignored, ignored},
 }
 

@@ -22,7 +22,9 @@ var standingTexts = map[Standing]string{
 }
 
 // About returns a line that says what the standing means for a group. The standing must not be Reads.
-func (s Standing) About(group string) string { return "group " + group + ": " + standingTexts[s] }
+func (s Standing) About(group string) string {
+	return "group " + human.Name(group) + ": " + standingTexts[s]
+}
 
 // String returns the remark as a line that begins with its group.
 func (r Remark) String() string {
@@ -44,7 +46,15 @@ func (r Remark) String() string {
 	case standing:
 		return r.Standing.About(r.Group)
 	}
-	return "group " + r.Group + ": " + text
+	return "group " + human.Name(r.Group) + ": " + text
+}
+
+// Kind names what remarks with the same text have in common, apart from their groups and figures.
+func (r Remark) Kind() string {
+	if r.reason == standing {
+		return "standing_" + string(r.Standing)
+	}
+	return [...]string{recurs: "usual_lag", backlog: "backlog", seenOnce: "lag_seen_once", replayed: "replay", unwatched: "watched_briefly"}[r.reason]
 }
 
 // Habit describes the lag that recurs, as in "runs every 10m and is then 9m behind".

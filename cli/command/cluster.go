@@ -40,10 +40,11 @@ type Cluster struct {
 	filter query.Filter
 	// pollTimeout limits a poll with its lookups. It is the interval of an exporter that waits as long for a slow broker.
 	pollTimeout time.Duration
-	// only is Scope.Only.
-	only selector.Selector
-	// onlyTopics are those that it can select in the last poll. It is nil if all topics need forecasts.
+	scope       Scope
+	// onlyTopics are those that the scope can select in the last poll. It is nil if all topics need forecasts.
 	onlyTopics map[string]bool
+	// located are the topics whose segments the last poll has located.
+	located []string
 	// hasPlanned is set once Recovery has used the last poll.
 	hasPlanned bool
 }
@@ -62,6 +63,23 @@ type Scope struct {
 	Topics []string
 	// Only spares the brokers the lookups on the topics that it cannot select, whose groups then have no forecasts.
 	Only selector.Selector
+	// File takes the place of both for the proposals of a file. Only the topics that it changes get lookups.
+	File model.Maybe[[]advice.Proposal]
+}
+
+// topicsIn returns the topics whose segments are located, and those that need forecasts, which is nil if all do.
+func (s Scope) topicsIn(snapshot *model.Snapshot) (located []string, forecast map[string]bool) {
+	proposals, isFile := s.File.Get()
+	if !isFile {
+		return s.Topics, s.Only.MayNeedTopics(snapshot)
+	}
+	forecast = map[string]bool{}
+	for _, p := range proposals {
+		if !p.ChangesNothing(advice.TopicConfigOf(snapshot, p.Topic)) {
+			located, forecast[p.Topic] = append(located, p.Topic), true
+		}
+	}
+	return located, forecast
 }
 
 // Progress describes the latest poll of [LookWithProgress].
@@ -78,9 +96,9 @@ func LookWithProgress(ctx context.Context, config collector.Config, tolerance ti
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{core: core, alerts: &alertconfig.Settings{}, only: scope.Only, pollTimeout: max(minPollTimeout, config.SlowBrokerDeadline*3/2)}
+	c := &Cluster{core: core, alerts: &alertconfig.Settings{}, scope: scope, pollTimeout: max(minPollTimeout, config.SlowBrokerDeadline*3/2)}
 	c.engine = engine.New(engine.Config{Predictor: core.Predictor, Lookup: core.Collector.RecordTimes, Now: now, Interval: model.MillisOf(pollInterval)})
-	if err := c.warmUp(ctx, scope.Topics, polled); err != nil {
+	if err := c.warmUp(ctx, polled); err != nil {
 		core.Close()
 		return nil, err
 	}
@@ -92,15 +110,15 @@ func (c *Cluster) Close() { c.core.Close() }
 
 func now() model.Instant { return model.InstantOf(time.Now()) }
 
-func (c *Cluster) warmUp(ctx context.Context, topics []string, polled func(Progress)) error {
+func (c *Cluster) warmUp(ctx context.Context, polled func(Progress)) error {
 	for polls := 1; ; polls++ {
 		start := time.Now()
-		snapshot := c.poll(ctx, topics).Snapshot
+		snapshot := c.poll(ctx).Snapshot
 		polled(Progress{Polls: polls, MaxPolls: maxPolls, Reached: snapshot.Reached, Groups: len(snapshot.Groups), Partitions: snapshot.Partitions.Len()})
 		if polls >= maxPolls || polls >= minPolls && !c.needsHistory() {
 			return ctx.Err()
 		}
-		c.awaitRemote(ctx, topics)
+		c.awaitRemote(ctx)
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("poll cluster: %w", ctx.Err())
@@ -110,7 +128,7 @@ func (c *Cluster) warmUp(ctx context.Context, topics []string, polled func(Progr
 }
 
 // poll reads the cluster once and runs every timestamp search to its end.
-func (c *Cluster) poll(ctx context.Context, topics []string) *engine.Result {
+func (c *Cluster) poll(ctx context.Context) *engine.Result {
 	ctx, cancel := context.WithTimeout(ctx, c.pollTimeout)
 	defer cancel()
 	snapshot := c.core.Collector.Poll(ctx, now)
@@ -118,9 +136,9 @@ func (c *Cluster) poll(ctx context.Context, topics []string) *engine.Result {
 		c.core.Predictor = c.core.NewPredictor()
 		c.engine = c.engine.Successor(c.core.Predictor)
 	}
-	c.onlyTopics = c.only.MayNeedTopics(snapshot)
+	c.located, c.onlyTopics = c.scope.topicsIn(snapshot)
 	searches := []engine.Search{c.forecastSearch(), c.futureTimestampSearch()}
-	for _, topic := range topics {
+	for _, topic := range c.located {
 		searches = append(searches, c.engine.SegmentSearch(topic))
 	}
 	return c.engine.Step(ctx, engine.Input{Snapshot: snapshot, Searches: searches})
@@ -142,14 +160,14 @@ func (c *Cluster) futureTimestampSearch() engine.Search {
 
 // awaitRemote waits up to pollTimeout for lookups on tiered topics. It runs between polls, so that
 // no report uses offsets that went stale during the wait.
-func (c *Cluster) awaitRemote(ctx context.Context, topics []string) {
+func (c *Cluster) awaitRemote(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, c.pollTimeout)
 	defer cancel()
 	if !c.engine.Last().Snapshot.Reached {
 		return
 	}
-	search := c.engine.SegmentSearch(topics...)
-	if len(topics) == 0 {
+	search := c.engine.SegmentSearch(c.located...)
+	if len(c.located) == 0 {
 		search = c.forecastSearch()
 	}
 	c.engine.RunSearch(ctx, c.core.Collector.AwaitRecordTimes, search)
@@ -190,25 +208,21 @@ func (c *Cluster) CheckJSON(_ context.Context, within time.Duration) (exit int, 
 	return check.Exit(), func(w io.Writer) error { return check.WriteJSON(w, jsonstream.Indented) }, nil
 }
 
-// WhatIf returns what the trials would delete. It looks up the first surviving record of each
-// partition.
-func (c *Cluster) WhatIf(ctx context.Context, trials []Trial, factor float64) (answers.WhatIf, error) {
+// WhatIf returns what the proposals would delete. It looks up the first surviving record of each partition.
+func (c *Cluster) WhatIf(ctx context.Context, request query.WhatIfRequest) (answers.WhatIf, error) {
+	source := c.core.Collector
 	logs := &query.LogReader{
-		Engine: func() *engine.Engine { return c.engine }, Lookup: c.core.Collector.AwaitRecordTimes, Timeout: c.pollTimeout,
-		LacksTopic: func(ctx context.Context, topic string) bool { return c.core.Collector.LacksTopic(ctx, now, topic) },
+		Engine: func() *engine.Engine { return c.engine }, Lookup: source.AwaitRecordTimes, Timeout: c.pollTimeout,
+		LacksTopic: func(ctx context.Context, topic string) bool { return source.LacksTopic(ctx, now, topic) },
+		Defaults:   func(ctx context.Context, topic string) []model.Inherited { return source.Inherited(ctx, now, topic) },
 	}
-	var out []advice.Outcome
-	for _, t := range trials {
-		question := advice.Question{Topic: t.Topic, Changes: t.Changes, Factor: factor, AcceptLoss: t.AcceptLoss}
-		out = append(out, query.WhatIf(ctx, c.engine.Last(), now(), logs, question))
-	}
-	return answers.NewWhatIf(out, factor), c.connectionError()
+	return query.WhatIf(ctx, c.engine.Last(), now(), logs, request), c.connectionError()
 }
 
 // Plan returns the disk space that logs need, and whether a volume fills up within a horizon.
 // rate is in bytes per second; 0 means the measured rate.
 func (c *Cluster) Plan(_ context.Context, rate float64, settings []string, within time.Duration) (answers.Plan, error) {
-	changes, err := query.ParseChanges(settings)
+	changes, err := query.ParseValues(settings)
 	if err != nil {
 		return answers.Plan{}, err
 	}

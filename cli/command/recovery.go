@@ -34,7 +34,7 @@ func (r Running) Recovery(ctx context.Context, group string) (out answers.Recove
 // first polls the cluster again.
 func (c *Cluster) Recovery(ctx context.Context, group string) (answers.Recovery, error) {
 	if c.hasPlanned {
-		c.poll(ctx, nil)
+		c.poll(ctx)
 	}
 	c.hasPlanned = true
 	if err := c.connectionError(); err != nil {

@@ -46,23 +46,6 @@ func Ask(text string) (Running, error) {
 	return Running{base: base}, nil
 }
 
-// WhatIf returns what the trials would delete.
-func (r Running) WhatIf(ctx context.Context, trials []Trial, factor float64) (answers.WhatIf, error) {
-	var all answers.WhatIf
-	for _, t := range trials {
-		query := url.Values{"topic": {t.Topic}, "factor": {strconv.FormatFloat(factor, 'g', -1, 64)}, "accept_loss": t.AcceptLoss}
-		for _, c := range t.Changes {
-			query.Add("set", c.String())
-		}
-		var one answers.WhatIf
-		if err := r.get(ctx, "whatif", query, &one.Exit, target{result: &one}); err != nil {
-			return all, err
-		}
-		all = all.With(one)
-	}
-	return all, nil
-}
-
 // Plan is like [Cluster.Plan].
 func (r Running) Plan(ctx context.Context, rate float64, settings []string, within time.Duration) (out answers.Plan, err error) {
 	query := r.topicParams(within)
@@ -170,7 +153,7 @@ func fetch(ctx context.Context, endpoint *url.URL, read func(*http.Response) err
 // own message, because the error page of a proxy may repeat the request's credentials.
 func explainStatus(res *http.Response, endpoint *url.URL) string {
 	route := path.Base(endpoint.Path)
-	lacksPlan := res.StatusCode == http.StatusNotFound && slices.Contains([]string{recoveryRoute, rollbackRoute, reportRoute}, route)
+	lacksPlan := res.StatusCode == http.StatusNotFound && slices.Contains([]string{recoveryRoute, rollbackRoute, reportRoute, configsRoute}, route)
 	switch code := res.StatusCode; {
 	case code == http.StatusUnauthorized, code == http.StatusForbidden:
 		return "check the credentials, given as --from=https://USER:PASSWORD@HOST:PORT"

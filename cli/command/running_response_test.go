@@ -17,6 +17,7 @@ import (
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 )
 
@@ -75,9 +76,9 @@ func TestResponsesAreReadItemByItem(t *testing.T) {
 	if err != nil || !reflect.DeepEqual(gotCheck, check) {
 		t.Errorf("check: %d risks, %v", len(gotCheck.Risks), err)
 	}
-	whatIf := answers.WhatIf{Topics: []answers.Outcome{{Losing: make([]answers.Loss, 500)}}}
+	whatIf := answers.WhatIf{Topics: []answers.Outcome{{Losing: make([]answers.Loss, 500), Caveats: []answers.Caveat{}}}}
 	running := serving(t, jsonOf(whatIf))
-	gotWhatIf, err := running.WhatIf(t.Context(), []Trial{{Topic: "orders"}}, 2)
+	gotWhatIf, err := running.WhatIf(t.Context(), query.AskSet("orders"))
 	if err != nil || !reflect.DeepEqual(gotWhatIf, whatIf) {
 		t.Errorf("whatif: %v", err)
 	}

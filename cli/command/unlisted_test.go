@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/cli/command"
+	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 )
 
@@ -27,11 +28,11 @@ func TestFailedListGroupsMakesResultsUnsure(t *testing.T) {
 		if out, err := polled.Check(t.Context(), time.Hour); err != nil || out.Exit != answers.ExitUnsure {
 			t.Errorf("check: %v, %+v", err, out)
 		}
-		trial, err := command.NewTrial("orders", []string{"retention.ms=1000"})
+		changes, err := query.ParseChanges([]string{"retention.ms=1000"})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if out, err := polled.WhatIf(t.Context(), []command.Trial{trial}, 2); err != nil || out.Exit != answers.ExitUnsure {
+		if out, err := polled.WhatIf(t.Context(), query.AskSet("orders", changes...)); err != nil || out.Exit != answers.ExitUnsure {
 			t.Errorf("whatif: %v, %+v", err, out)
 		}
 	})

@@ -107,7 +107,7 @@ func TestJSONRoundTrip(t *testing.T) {
 	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.FutureTimestamp, Evidence: "e", Consequence: "c", Cure: advice.Fixes(topicconfig.Command{Shell: shell.Text("x")})}}, 60_000)
 	check.Risks[0].Floor = answers.When{Maybe: model.Known(model.Forever)}
 	roundTrip(t, check)
-	roundTrip(t, answers.NewWhatIf([]advice.Outcome{outcome()}, 2))
+	roundTrip(t, answers.NewWhatIf([]advice.Outcome{outcome()}, 2, false))
 	roundTrip(t, answers.NewPlan(advice.Need{
 		Topics:  []advice.TopicNeed{{Topic: "t", Partitions: []advice.PartitionNeed{{Key: key, Rate: 1.5, Now: model.Known(model.Bytes(7)), Rule: model.RuleTime, Most: 9}}}},
 		Volumes: []advice.Volume{{Broker: 1, Dir: "/d", Growth: model.Known[model.Bytes](0), Full: model.Known(noon)}},
@@ -143,7 +143,7 @@ func TestTables(t *testing.T) {
 		"check": {func(b *strings.Builder) error { return check.Table(b) }, []string{
 			"2023-11-14 22:13:21.123", "late", "orders/3", "at risk", "size", "cannot tell: new orders/3: no commit", "orders: uncovered", "fix: first", "or:  second",
 		}},
-		"whatif": {func(b *strings.Builder) error { return answers.NewWhatIf([]advice.Outcome{outcome()}, 2).Table(b) }, []string{
+		"whatif": {func(b *strings.Builder) error { return answers.NewWhatIf([]advice.Outcome{outcome()}, 2, false).Table(b) }, []string{
 			"orders with retention.ms=1000", "10 -> 50", "size+time", "12000 bytes of disk are freed", "2023-11-14 22:14:20.123", "20 to 49", "Safe: healthy", "2 x the largest lag (3600 ms, late): retention.ms=7200 (about 7s), retention.bytes=unknown",
 		}},
 		"healthy check": {func(b *strings.Builder) error {

@@ -196,7 +196,7 @@ func TestWhatIfFitsOnAScreen(t *testing.T) {
 		case i == 7:
 			o.Losing = []answers.Loss{{Group: "audit", At: inMinutes(500)}}
 		case i == 120:
-			o.Unsure = []string{"no consumer is known"}
+			o.Caveats = []answers.Caveat{{Kind: "no_reader", Text: "no consumer is known"}}
 		case i < 100:
 			o.Losing = []answers.Loss{{Group: "billing", At: inMinutes(200 - i)}}
 		}

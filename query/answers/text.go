@@ -131,7 +131,7 @@ func readerNames[T any](items []T, keyOf func(T) model.ReaderKey) string {
 }
 
 // subject matches what varies among messages of one kind: a leading group, partitions and numbers.
-var subject = regexp.MustCompile(`(?s)^group .*?: |--accept-loss=\S+|\S+/\d+|\d+`)
+var subject = regexp.MustCompile(`(?s)^group .*?: |\S+/\d+|\d+`)
 
 // partitionNumber matches the "/3" of "orders/3".
 var partitionNumber = regexp.MustCompile(`/\d+`)
@@ -142,16 +142,22 @@ func kindOfMessage(message string) string { return subject.ReplaceAllString(mess
 // foldMessages keeps a few messages of each kind, at most one per group and topic, and counts the rest.
 func foldMessages(messages []string) (out []string) {
 	for _, kind := range groupBy(messages, kindOfMessage) {
-		examples := groupBy(kind, func(message string) string { return partitionNumber.ReplaceAllString(message, "") })
-		examples = examples[:min(len(examples), maxNames)]
-		for _, e := range examples {
-			out = append(out, e[0])
-		}
-		if rest := len(kind) - len(examples); rest > 0 {
-			out[len(out)-1] += moreLikeIt(rest)
-		}
+		withoutPartition := func(message string) string { return partitionNumber.ReplaceAllString(message, "") }
+		out = append(out, examplesOf(kind, withoutPartition, func(message string) string { return message })...)
 	}
 	return out
+}
+
+// examplesOf returns the texts of a few items of one kind, at most one for each subject, and counts the rest.
+func examplesOf[T any](alike []T, subject, text func(T) string) (lines []string) {
+	bySubject := groupBy(alike, subject)
+	for _, same := range bySubject[:min(len(bySubject), maxNames)] {
+		lines = append(lines, text(same[0]))
+	}
+	if rest := len(alike) - len(lines); rest > 0 {
+		lines[len(lines)-1] += moreLikeIt(rest)
+	}
+	return lines
 }
 
 // total is a sum of which parts may be unknown.

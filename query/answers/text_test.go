@@ -141,10 +141,10 @@ func TestWhatIfSummary(t *testing.T) {
 		{Topic: "calm", Safe: []string{"a", "b", "c", "d"}, Pending: []answers.Loss{{Group: "d", At: inMinutes(2880)}}},
 		{Topic: "busy", Partitions: []answers.RetentionCheck{{}, {Segments: 2, At: inMinutes(2), BytesUnknown: true}}, Losing: []answers.Loss{
 			{Group: "a", Cause: "compaction", From: 5, To: 9},
-			{Group: "b", At: inMinutes(70), Records: 10, Bytes: 1024},
-			{Group: "b", At: inMinutes(2), Records: 20, Bytes: 2048, Partition: 1},
+			{Group: "b", At: inMinutes(70), Records: 10, Unread: 15, Bytes: 1024},
+			{Group: "b", At: inMinutes(2), Records: 20, Unread: 25, Bytes: 2048, Partition: 1},
 		}},
-	}}, "busy", "2m, deletes 2 segments from 1 of 2 partitions", "deleted: unknown", "b 2m 30 3 KiB 2 partitions", "a compaction may", "offsets 5 to 8",
+	}}, "busy", "2m, deletes 2 segments from 1 of 2 partitions", "deleted: unknown", "b 2m about 30 of 40 unread 3 KiB 2 partitions", "a compaction may", "offsets 5 to 8",
 		"calm", "delete nothing", "Safe: a, b, c and 1 more", "d within 2d", "2 groups would lose records on 1 topic.")
 	wantSummary(t, answers.WhatIf{Exit: answers.ExitUnsure}, "Cannot tell")
 }

@@ -13,8 +13,12 @@ import (
 type WhatIf struct {
 	// Exit is the command's exit code: 0 if the change is safe, 1 if a group would lose records, now or in the given outage, and 2 if that is unknown.
 	Exit int `json:"exit"`
-	// Topics has the effect on each topic.
+	// Topics has the effect on each topic, apart from those that a file leaves unchanged.
 	Topics []Outcome `json:"topics"`
+	// FromFile is true if the question came from a file, so that a change which deletes nothing sooner is safe.
+	FromFile bool `json:"from_file,omitempty"`
+	// Unchanged counts the topics that the file leaves as they are.
+	Unchanged int `json:"unchanged_topics,omitempty"`
 }
 
 // Outcome is the predicted effect of config changes on one topic.
@@ -23,6 +27,12 @@ type Outcome struct {
 	Topic string `json:"topic"`
 	// Changes has the proposed configs, each as name=value.
 	Changes []string `json:"changes"`
+	// Inherited names those of the changes that remove an override. Their value is the brokers' default.
+	Inherited []string `json:"inherited,omitempty"`
+	// Deletes is true if the topic is deleted or replaced.
+	Deletes bool `json:"deletes_topic,omitempty"`
+	// IsHarmless is true if the change deletes no record sooner. The groups in `losing` then lose records without it too.
+	IsHarmless bool `json:"deletes_nothing_sooner,omitempty"`
 	// Partitions says what the next retention check would delete.
 	Partitions []RetentionCheck `json:"partitions"`
 	// Losing lists the losses that the change would cause.
@@ -46,6 +56,26 @@ type Outcome struct {
 	Notes []string `json:"notes,omitempty"`
 	// NotFound is true if the brokers say that the topic does not exist.
 	NotFound bool `json:"not_found,omitempty"`
+	// Caveats has each entry of `unsure` and `notes` with its kind and subject.
+	Caveats []Caveat `json:"caveats"`
+	// Accepted lists the groups whose objections were left out at the operator's word.
+	Accepted []string `json:"accepted,omitempty"`
+	// GivenUp lists the losses of those groups, as far as they can be counted.
+	GivenUp []Loss `json:"given_up,omitempty"`
+	// AcceptedNoReader is true if no reader is known, and the operator has accepted that.
+	AcceptedNoReader bool `json:"accepted_no_reader,omitempty"`
+}
+
+// Caveat is a doubt or a note.
+type Caveat struct {
+	// Kind is the same for caveats that differ only in their subjects and figures, such as `no_reader`.
+	Kind string `json:"kind"`
+	// Subject is the topic, the config or the first group that it concerns. It is empty if it concerns the cluster.
+	Subject string `json:"subject"`
+	// Text is the entry in `unsure` or `notes`.
+	Text string `json:"text"`
+	// IsNote is true for an entry of `notes`, which does not change the exit code.
+	IsNote bool `json:"is_note,omitempty"`
 }
 
 // Survival is the longest outage without a loss that may follow the usual or present lag of a topic's readers.
@@ -96,15 +126,17 @@ type Loss struct {
 	From int64 `json:"from_offset"`
 	// To is the first offset after the deleted range.
 	To int64 `json:"to_offset"`
-	// Records is an upper bound on the number of lost records.
-	Records int64 `json:"records_at_most"`
+	// Records estimates how many records that deletion takes, from the estimated segments.
+	Records int64 `json:"records_about"`
+	// Unread counts all offsets in the log that the group has not read. It can lose no more of the records that exist now.
+	Unread int64 `json:"records_at_most"`
 	// Bytes is the size of the range.
 	Bytes int64 `json:"bytes"`
 	// UpTo is the largest record timestamp that is deleted.
 	UpTo When `json:"up_to_record_time"`
 	// Status says why the group only may read the records, so that the loss gives the exit code 2. It is absent if the group must read them.
 	Status string `json:"status,omitempty"`
-	// Cause says what removes the records: the next retention check, a later one, or compaction. With `habit`, the group's usual lag
+	// Cause says what removes the records: the next retention check, a later one, compaction, or the deletion of the topic. With `habit`, the group's usual lag
 	// is too large for the new limit, and the range is empty.
 	Cause string `json:"cause"`
 	// At is the time of the deletion, or null for compaction.
@@ -139,11 +171,15 @@ type DiskReturn struct {
 	Incomplete bool `json:"incomplete,omitempty"`
 }
 
-// NewWhatIf converts outcomes and sets the exit code. factor is their advice.Question.Factor.
-func NewWhatIf(outcomes []advice.Outcome, factor float64) WhatIf {
-	out := WhatIf{Topics: []Outcome{}}
+// NewWhatIf converts outcomes and sets the exit code. factor and fromFile are as in their advice.Question.
+func NewWhatIf(outcomes []advice.Outcome, factor float64, fromFile bool) WhatIf {
+	out := WhatIf{Topics: []Outcome{}, FromFile: fromFile}
 	for _, o := range outcomes {
-		out.add(outcomeOf(o, factor))
+		if o.IsUnchanged {
+			out.Unchanged++
+		} else {
+			out.add(outcomeOf(o, factor))
+		}
 	}
 	return out
 }
@@ -151,27 +187,23 @@ func NewWhatIf(outcomes []advice.Outcome, factor float64) WhatIf {
 func (a *WhatIf) add(o Outcome) {
 	a.Topics = append(a.Topics, o)
 	switch {
-	case slices.ContainsFunc(o.Losing, Loss.isOfReader), o.isTooShort():
+	case a.countsLosses(o) && slices.ContainsFunc(o.Losing, Loss.isOfReader), o.isTooShort():
 		a.Exit = ExitRisk
 	case len(o.Unsure) > 0 && a.Exit == ExitSafe:
 		a.Exit = ExitUnsure
 	}
 }
 
-// AllowingNewTopics returns the result in which a topic that does not exist is one that is yet to be created. Such a topic
-// has no records to lose, and so does not affect the exit code.
-func (a WhatIf) AllowingNewTopics() WhatIf {
-	if !slices.ContainsFunc(a.Topics, func(o Outcome) bool { return o.NotFound }) {
-		return a
+// countsLosses is false for a change in a file that deletes nothing sooner, because that may be the cure for those losses.
+func (a WhatIf) countsLosses(o Outcome) bool { return !a.FromFile || !o.IsHarmless }
+
+// Merge adds the result of another request with the same flags.
+func (a *WhatIf) Merge(b WhatIf) {
+	a.Unchanged += b.Unchanged
+	a.Topics = append(a.Topics, b.Topics...)
+	if a.Exit != ExitRisk && b.Exit != ExitSafe {
+		a.Exit = b.Exit
 	}
-	var out WhatIf
-	for _, o := range a.Topics {
-		if o.NotFound {
-			o.Unsure = []string{}
-		}
-		out.add(o)
-	}
-	return out
 }
 
 // Surviving returns the result in which the readers must also survive an outage after the change. An outage of 0 asks for nothing.
@@ -179,12 +211,12 @@ func (a WhatIf) Surviving(outage model.Millis) WhatIf {
 	if outage == 0 {
 		return a
 	}
-	out := WhatIf{Topics: []Outcome{}}
+	out := WhatIf{Topics: []Outcome{}, FromFile: a.FromFile, Unchanged: a.Unchanged}
 	for _, o := range a.Topics {
 		switch survives := cmp.Or(o.Survives, &Survival{}); {
-		case o.NotFound, o.Survives == nil && len(o.Safe) == 0:
+		case !a.countsLosses(o), o.Survives == nil && len(o.Safe) == 0:
 		case !survives.AfterMs.IsKnown():
-			o.Unsure = append(slices.Clip(o.Unsure), "topic "+o.Topic+": the outage that its readers survive is unknown")
+			o.addCaveat(Caveat{Kind: "outage_unknown", Subject: o.Topic, Text: "topic " + o.Topic + ": the outage that its readers survive is unknown"})
 		case 0 <= survives.AfterMs.Or(0) && survives.AfterMs.Or(0) < int64(outage):
 			o.Survives = &Survival{survives.BeforeMs, survives.AfterMs, survives.ByOffsetsExpiry, int64(outage)}
 		}
@@ -193,15 +225,25 @@ func (a WhatIf) Surviving(outage model.Millis) WhatIf {
 	return out
 }
 
+func (o *Outcome) addCaveat(c Caveat) {
+	o.Caveats = append(o.Caveats, c)
+	if c.IsNote {
+		o.Notes = append(o.Notes, c.Text)
+	} else {
+		o.Unsure = append(o.Unsure, c.Text)
+	}
+}
+
 func (o Outcome) isTooShort() bool { return o.Survives != nil && o.Survives.TooShortForMs > 0 }
 
-// isNew reports whether AllowingNewTopics has accepted that the topic does not exist.
+// isNew reports whether a file has a topic that is yet to be created.
 func (o Outcome) isNew() bool { return o.NotFound && len(o.Unsure) == 0 }
 
 func outcomeOf(o advice.Outcome, factor float64) Outcome {
 	out := Outcome{
-		Topic: o.Topic, Empties: o.Empties, Notes: o.Notes, NotFound: o.NotFound, Changes: []string{}, Partitions: []RetentionCheck{}, Losing: []Loss{},
-		Safe: append([]string{}, o.Safe...), Unsure: append([]string{}, o.Unsure...),
+		Topic: o.Topic, Deletes: o.Deletes, IsHarmless: o.IsHarmless, Empties: o.Empties, NotFound: o.NotFound,
+		Changes: []string{}, Partitions: []RetentionCheck{}, Losing: []Loss{}, Unsure: []string{}, Caveats: []Caveat{},
+		Safe: append([]string{}, o.Safe...), Accepted: o.Accepted, GivenUp: appendLosses(nil, o.GivenUp), AcceptedNoReader: o.AcceptedNoReader,
 		Smallest: Smallest{
 			Factor: factor, RetentionMs: number(o.Smallest.RetentionMs), RetentionBytes: number(o.Smallest.RetentionBytes),
 			LargestLagMs: int64(o.Smallest.Lag.Time), Group: o.Smallest.Lag.Group, Reasons: o.Smallest.Reasons,
@@ -213,6 +255,15 @@ func outcomeOf(o advice.Outcome, factor float64) Outcome {
 	}
 	for _, c := range o.Changes {
 		out.Changes = append(out.Changes, c.String())
+		if c.IsInherited {
+			out.Inherited = append(out.Inherited, c.Name)
+		}
+	}
+	for _, c := range o.Unsure {
+		out.addCaveat(Caveat{Kind: c.Kind, Subject: c.Subject, Text: c.Text})
+	}
+	for _, c := range o.Notes {
+		out.addCaveat(Caveat{Kind: c.Kind, Subject: c.Subject, Text: c.Text, IsNote: true})
 	}
 	for _, p := range o.Partitions {
 		out.Partitions = append(out.Partitions, retentionCheckOf(p))
@@ -233,7 +284,7 @@ func appendLosses(to []Loss, losses []advice.Loss) []Loss {
 func lossOf(l advice.Loss) Loss {
 	return Loss{
 		Group: l.Group, Status: statusOfLoss[l.Reason], Partition: l.Key.Partition, From: int64(l.From), To: int64(l.To),
-		Records: int64(l.Records()), Bytes: int64(l.Bytes), UpTo: When{l.UpTo},
+		Records: int64(l.Records()), Unread: int64(l.Unread), Bytes: int64(l.Bytes), UpTo: When{l.UpTo},
 		Cause: l.Cause.String(), At: When{l.At}, BytesUnknown: l.BytesUnknown,
 	}
 }
@@ -267,13 +318,4 @@ func (d *DiskReturn) add(p advice.RetentionCheck) {
 	d.Incomplete = d.Incomplete || p.BytesUnknown
 	last, _ := d.At.Get()
 	d.At = When{model.Known(max(last, p.DiskBack))}
-}
-
-// With merges two results.
-func (a WhatIf) With(b WhatIf) WhatIf {
-	out := WhatIf{Exit: a.Exit, Topics: append(append([]Outcome{}, a.Topics...), b.Topics...)}
-	if out.Exit != ExitRisk && b.Exit != ExitSafe {
-		out.Exit = b.Exit
-	}
-	return out
 }

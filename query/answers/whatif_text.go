@@ -24,27 +24,32 @@ func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 	byFirstLoss := sortedBy(existing, func(a, b Outcome) int { return cmp.Compare(a.firstLoss(), b.firstLoss()) })
 	for _, alike := range human.Fold(byFirstLoss, Outcome.kind) {
 		o := alike[0]
-		o.writeHeading(p, foldMessages(o.Unsure))
+		doubts, notes := o.foldCaveats()
+		o.writeHeading(p, doubts)
 		o.writeNextCheck(p, now)
 		var rows [][]string
 		for _, losses := range lossesByGroup(o.Losing) {
 			rows = append(rows, lossRow(losses, now))
 		}
 		p.section()
-		p.table([]string{"LOSES", "TIME LEFT", "RECORDS AT MOST", "SIZE", "WHERE"}, rows)
+		p.table([]string{"LOSES", "TIME LEFT", "RECORDS", "SIZE", "WHERE"}, rows)
 		p.section()
-		o.writeCures(p)
-		p.linef("Safe: %s", cmp.Or(human.List(o.Safe, maxNames), "no group"))
+		if a.countsLosses(o) {
+			o.writeCures(p)
+		}
+		if !o.Deletes && !o.NotFound {
+			p.linef("Safe: %s", cmp.Or(human.List(o.Safe, maxNames), "no group"))
+		}
 		o.writeSurvival(p)
 		var deadlines []string
 		for _, losses := range lossesByGroup(o.Pending) {
-			deadlines = append(deadlines, losses[0].Group+" within "+losses[0].At.timeLeft(now))
+			deadlines = append(deadlines, human.Name(losses[0].Group)+" within "+losses[0].At.timeLeft(now))
 		}
 		if len(deadlines) > 0 {
 			p.linef("Must keep reading: %s", human.List(deadlines, maxNames))
 		}
-		p.lines("note: ", foldMessages(o.Notes))
-		if len(o.Losing) > 0 {
+		p.lines("note: ", notes)
+		if slices.ContainsFunc(o.Losing, Loss.isByRetention) {
 			o.Smallest.write(p, human.Duration(model.Millis(o.Smallest.LargestLagMs)))
 		}
 		if others := convert(alike[1:], func(o Outcome) string { return o.Topic }); len(others) > 0 {
@@ -52,7 +57,7 @@ func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 				human.Count(len(others), "other topic"), human.List(others, maxNames), o.Topic, useDetail)
 		}
 	}
-	writeNewTopics(p, human.List(newTopics, maxNames))
+	a.writeOthers(p, human.List(newTopics, maxNames))
 	return p.finish(a.Verdict())
 }
 
@@ -71,13 +76,17 @@ func (o Outcome) writeSurvival(p *printer) {
 func (o Outcome) writeCures(p *printer) {
 	var all objection.List
 	for _, l := range o.Losing {
-		if l.isByHabit() {
+		switch {
+		case l.isByHabit():
 			all.Add(objection.LosesBySchedule, l.Group)
-		} else if l.isOfReader() {
+		case l.isOfReader() && o.Deletes:
+			all.Add(objection.MustReadTopic, l.Group)
+		case l.isOfReader():
 			all.Add(objection.Loses, l.Group)
 		}
 	}
-	for _, text := range wording.Objections(slices.Concat(all.Of(objection.LosesBySchedule), all.Of(objection.Loses)), maxNames) {
+	slices.SortStableFunc(all, func(a, b objection.Objection) int { return cmp.Compare(a.Kind, b.Kind) })
+	for _, text := range wording.Objections(all, maxNames) {
 		p.linef("Not safe: %s.", text.Explained("whatif"))
 	}
 }
@@ -94,23 +103,40 @@ func (a WhatIf) splitNew() (existing []Outcome, newTopics []string) {
 	return existing, newTopics
 }
 
-func writeNewTopics(p *printer, names string) {
-	if names != "" {
-		p.section()
-		p.linef("New topics, which the cluster does not have yet: %s", names)
+// writeOthers names the new topics and counts the unchanged ones. If all are unchanged, the last line says so.
+func (a WhatIf) writeOthers(p *printer, newTopics string) {
+	p.section()
+	if newTopics != "" {
+		p.linef("New topics, which the cluster does not have yet: %s", newTopics)
+	}
+	if a.Unchanged > 0 && len(a.Topics) > 0 {
+		p.linef("Unchanged: %s.", human.Count(a.Unchanged, "topic"))
 	}
 }
 
 // outcomeKind is what topics share if one stands for all.
 type outcomeKind struct {
-	losing, pending, unsure, notes string
-	empties, isTooShort            bool
+	losing, pending, caveats                 string
+	deletes, isHarmless, empties, isTooShort bool
 }
 
 func (o Outcome) kind() outcomeKind {
 	groups := func(losses []Loss) string { return fmt.Sprintf("%q", distinct(losses, Loss.who)) }
-	kinds := func(messages []string) string { return fmt.Sprintf("%q", distinct(messages, kindOfMessage)) }
-	return outcomeKind{groups(o.Losing), groups(o.Pending), kinds(o.Unsure), kinds(o.Notes), o.Empties, o.isTooShort()}
+	caveats := strings.Join(distinct(o.Caveats, func(c Caveat) string { return c.Kind }), " ")
+	return outcomeKind{groups(o.Losing), groups(o.Pending), caveats, o.Deletes, o.IsHarmless, o.Empties, o.isTooShort()}
+}
+
+// foldCaveats keeps a few doubts and notes of each kind, at most one for each subject, and counts the rest.
+func (o Outcome) foldCaveats() (doubts, notes []string) {
+	for _, alike := range groupBy(o.Caveats, func(c Caveat) string { return c.Kind }) {
+		lines := examplesOf(alike, func(c Caveat) string { return cmp.Or(c.Subject, c.Text) }, func(c Caveat) string { return c.Text })
+		if alike[0].IsNote {
+			notes = append(notes, lines...)
+		} else {
+			doubts = append(doubts, lines...)
+		}
+	}
+	return doubts, notes
 }
 
 // Table writes every partition and group, with exact offsets, times and sizes.
@@ -127,20 +153,20 @@ func (a WhatIf) Table(w io.Writer) error {
 				continue
 			}
 			rows = append(rows, []string{
-				l.who(), fmt.Sprint(l.Partition), fmt.Sprintf("%d to %d", l.From, l.To-1), fmt.Sprint(l.Records),
+				l.who(), fmt.Sprint(l.Partition), l.offsets(), recordsText(l),
 				total{l.Bytes, l.BytesUnknown}.exact(), l.UpTo.String(), l.when(l.At.String()),
 			})
 		}
-		p.table([]string{"LOSES", "PARTITION", "OFFSETS", "RECORDS AT MOST", "BYTES", "UP TO RECORD TIME", "WHEN (UTC)"}, rows)
+		p.table([]string{"LOSES", "PARTITION", "OFFSETS", "RECORDS", "BYTES", "UP TO RECORD TIME", "WHEN (UTC)"}, rows)
 		p.linef("Safe: %s", cmp.Or(strings.Join(o.Safe, ", "), "no group"))
 		o.writeSurvival(p)
 		for _, l := range o.Pending {
-			p.linef("  %s must read partition %d up to offset %d by %s UTC", l.Group, l.Partition, l.To-1, l.At)
+			p.linef("  %s must read partition %d up to offset %d by %s UTC", human.Name(l.Group), l.Partition, l.To-1, l.At)
 		}
 		p.lines("note: ", o.Notes)
 		o.Smallest.write(p, fmt.Sprintf("%d ms", o.Smallest.LargestLagMs))
 	}
-	writeNewTopics(p, strings.Join(newTopics, ", "))
+	a.writeOthers(p, strings.Join(newTopics, ", "))
 	return p.finish(a.Verdict())
 }
 
@@ -156,9 +182,17 @@ func (o Outcome) writeHeading(p *printer, unsure []string) {
 	p.section()
 	var changes []string
 	for _, change := range o.Changes {
-		changes = append(changes, withUnit(change, ""))
+		text := withUnit(change, "")
+		if name, _, _ := strings.Cut(change, "="); slices.Contains(o.Inherited, name) {
+			text += " by the brokers' default"
+		}
+		changes = append(changes, text)
 	}
-	p.linef("%s with %s", o.Topic, strings.Join(changes, ", "))
+	if o.Deletes {
+		p.linef("%s is deleted", o.Topic)
+	} else {
+		p.linef("%s with %s", o.Topic, strings.Join(changes, ", "))
+	}
 	p.lines("cannot tell: ", unsure)
 	if o.Empties {
 		p.linef("This empties the topic. Without a unit, retention.ms is in milliseconds and retention.bytes in bytes.")
@@ -197,7 +231,7 @@ func (o Outcome) writeNextCheck(p *printer, now model.Instant) {
 		p.linef("The next retention check, in about %s, deletes %s from %s of %s.",
 			at(first).timeLeft(now), human.Count(segments, "segment"), human.Int(partitions), human.Count(len(o.Partitions), "partition"))
 		p.linef("Size deleted: %s (%s without the change). Disk freed on all replicas: %s.", deleted.bytes(), anyway.bytes(), total{o.Disk.Bytes, o.Disk.Incomplete}.bytes())
-	case len(o.Unsure) == 0:
+	case len(o.Unsure) == 0 && !o.Deletes:
 		p.linef("The next retention check is expected to delete nothing.")
 	}
 }
@@ -227,34 +261,62 @@ func lossRow(losses []Loss, now model.Instant) []string {
 	if losses[0].isByHabit() {
 		return []string{losses[0].who(), atUsualLag, "unknown", "unknown", "any partition"}
 	}
-	var records int64
 	var size total
 	for _, l := range losses {
-		records += l.Records
 		size.add(l.Bytes, !l.BytesUnknown)
 	}
 	first, where := losses[0], human.Count(len(losses), "partition")
 	if len(losses) == 1 {
-		where = fmt.Sprintf("partition %d, offsets %d to %d", first.Partition, first.From, first.To-1)
+		where = fmt.Sprintf("partition %d, offsets %s", first.Partition, first.offsets())
 	}
-	return []string{first.who(), first.when(first.At.timeLeft(now)), human.Int(records), size.bytes(), where}
+	return []string{first.who(), first.when(first.At.timeLeft(now)), recordsText(losses...), size.bytes(), where}
+}
+
+// recordsText counts the records of some losses of one group. Only the unread ones are counted exactly.
+func recordsText(losses ...Loss) string {
+	unread := human.Int(human.Sum(losses, func(l Loss) int64 { return l.Unread }))
+	switch losses[0].Cause {
+	case advice.CauseDeletion.String():
+		return unread + " unread, and all to come"
+	case advice.CauseCompaction.String():
+		return "up to " + unread + " unread"
+	}
+	return "about " + human.Int(lostRecords(losses)) + " of " + unread + " unread"
+}
+
+func lostRecords(losses []Loss) int64 {
+	return human.Sum(losses, func(l Loss) int64 { return l.Records })
+}
+
+func (l Loss) offsets() string {
+	if l.Cause == advice.CauseDeletion.String() {
+		return fmt.Sprintf("from %d on", l.From)
+	}
+	return fmt.Sprintf("%d to %d", l.From, l.To-1)
 }
 
 const atUsualLag = "at its usual lag"
 
 func (l Loss) isByHabit() bool { return l.Cause == advice.CauseHabit.String() }
 
-func (l Loss) who() string {
-	if l.Status == "" {
-		return l.Group
-	}
-	return l.Group + " (" + statusWords(l.Status) + ")"
+func (l Loss) isByRetention() bool {
+	return l.Cause != advice.CauseCompaction.String() && l.Cause != advice.CauseDeletion.String()
 }
 
-// when returns the formatted time, or a warning for compaction, which has no predictable time.
+func (l Loss) who() string {
+	if l.Status == "" {
+		return human.Name(l.Group)
+	}
+	return human.Name(l.Group) + " (" + statusWords(l.Status) + ")"
+}
+
+// when returns the formatted time, or words for a loss that has no predictable time.
 func (l Loss) when(formatted string) string {
-	if l.Cause == advice.CauseCompaction.String() {
+	switch l.Cause {
+	case advice.CauseCompaction.String():
 		return "compaction may remove unread records"
+	case advice.CauseDeletion.String():
+		return "until the change"
 	}
 	return formatted
 }
@@ -263,7 +325,7 @@ func (l Loss) when(formatted string) string {
 func (s Smallest) write(p *printer, lag string) {
 	switch {
 	case s.RetentionMs.IsKnown():
-		lag += ", " + s.Group
+		lag += ", " + human.Name(s.Group)
 	case s.RetentionBytes.IsKnown():
 		lag = "unknown in time"
 	default:
@@ -280,30 +342,4 @@ func (s Smallest) write(p *printer, lag string) {
 	p.linef("That is more than %s:", multiple)
 	p.lines("  ", s.Reasons)
 	p.linef("Add more if a stopped consumer may take longer to come back.")
-}
-
-// Verdict returns the summary line.
-func (a WhatIf) Verdict() string {
-	groups := map[string]bool{}
-	topics := slices.DeleteFunc(slices.Clone(a.Topics), func(o Outcome) bool { return !slices.ContainsFunc(o.Losing, Loss.isOfReader) })
-	for _, o := range topics {
-		for _, l := range o.Losing {
-			if l.isOfReader() {
-				groups[l.Group] = true
-			}
-		}
-	}
-	tooShort := slices.DeleteFunc(slices.Clone(a.Topics), func(o Outcome) bool { return !o.isTooShort() })
-	text := "No group would lose records."
-	switch {
-	case len(groups) > 0:
-		text = fmt.Sprintf("%s would lose records on %s.", human.Count(len(groups), "group"), human.Count(len(topics), "topic"))
-	case len(tooShort) > 0:
-		outage := human.Duration(model.Millis(tooShort[0].Survives.TooShortForMs))
-		text = "The readers of " + human.Names(tooShort, "topic", func(o Outcome) string { return o.Topic }) +
-			" would not survive an outage of " + outage + "."
-	case a.Exit == ExitUnsure:
-		text = "Cannot tell whether a group would lose records."
-	}
-	return text + " Nothing was changed."
 }

@@ -40,11 +40,24 @@ const (
 	Unverified                    // A broker may not follow Apache Kafka's retention rules.
 	Absent                        // The group was at risk, and its offsets are gone.
 	Joining                       // The group has members, and may be about to read the topic.
+	MustReadTopic                 // The topic is deleted, and the group must read it.
+	MayReadTopic                  // The topic is deleted, and the group may read it.
 	Settling                      // An objection has ended only lately.
 
 	// Kinds is the number of kinds.
 	Kinds
 )
+
+var kindNames = [Kinds]string{
+	"visitor", "abandoned", "left", "replaced", "loses_by_schedule", "loses", "skipped", "would_alert", "stopped", "expired",
+	"remembered", "required_absent", "uncommitted", "partly_committed", "may_have_skipped", "skip_in_doubt", "may_be_markers",
+	"required_at_markers", "may_return", "local_limit", "only_part", "unseen", "unreadable", "lag_unknown", "size_unknown",
+	"no_forecast", "habit_in_doubt", "repeated_outages", "unverified", "absent", "joining", "must_read_topic", "may_read_topic",
+	"settling",
+}
+
+// String returns the kind's name in the JSON of whatif.
+func (k Kind) String() string { return kindNames[k] }
 
 // Effect is what an objection means to someone who wants to lower a retention.
 type Effect uint8

@@ -62,11 +62,15 @@ var objectionTexts = [objection.Kinds]struct{ clause, cure string }{
 	objection.Unverified:      {"DETAIL", ""},
 	objection.Absent:          {"the unread records of GROUPS are left out, because the offsets have expired or were deleted", ""},
 	objection.Joining:         {"the members of GROUPS have not committed yet", ""},
+	objection.MustReadTopic:   {"the consumers of GROUPS read the topic", "If they are retired, stop them and delete their offsets on it."},
+	objection.MayReadTopic:    {"the consumers of GROUPS may read the topic", ifRetired},
 	objection.Settling:        {"another objection has only just ended, so it must wait until DETAIL", ""},
 }
 
 // Objection is the text for all groups that have one kind of objection with the same evidence.
 type Objection struct {
+	// First is the first of those objections.
+	First objection.Objection
 	// Clause can follow "because". Its names are not escaped.
 	Clause string
 	// Cure has the sentences that say what clears it, apart from --accept-loss. It may be empty.
@@ -100,7 +104,7 @@ func Objections(all objection.List, maxNames int) (texts []Objection) {
 			names = "groups " + human.List(groups, maxNames)
 		}
 		template := objectionTexts[alike[0].Kind]
-		text := Objection{Clause: strings.NewReplacer("GROUPS", names, "DETAIL", alike[0].Detail).Replace(template.clause), Cure: template.cure}
+		text := Objection{First: alike[0], Clause: strings.NewReplacer("GROUPS", names, "DETAIL", alike[0].Detail).Replace(template.clause), Cure: template.cure}
 		if alike[0].CanBeAccepted() {
 			text.Acceptable = groups
 		}

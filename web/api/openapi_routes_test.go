@@ -132,10 +132,15 @@ func routes() []route {
 			name: "whatif", summary: "What a change of a topic's config would delete, as `whatif --output=json` prints it.", bodies: body[answers.WhatIf](),
 			parameters: []parameter{
 				required("topic", "The exact name of the topic."), set, acceptLoss,
+				repeatable("accept_no_reader", "A topic for which it is accepted that no reader is known."),
+				optional("from_file", "With `true`, only the effect of the change counts, as with `--from-file`.", "true", "false"),
+				optional("delete", "With `true`, the topic is deleted.", "true", "false"),
+				optional("resource", "The address of a Terraform resource that updates or deletes the topic. The topic must then exist."),
 				optional("outage", "The readers must survive an outage of this length after the change, such as `1d`."),
 				optional("factor", "The smallest safe retention is this multiple of the largest lag.").withDefault(strconv.FormatFloat(query.DefaultFactor, 'f', -1, 64)),
 			},
 		},
+		{name: "configs", summary: "The topic configs that `whatif` evaluates.", bodies: body[answers.Configs]()},
 		{
 			name: "plan", summary: "The disk space that topics will use or, with `outage`, the retention that they need, as `plan --output=json` prints it.",
 			bodies: slices.Concat(body[answers.Plan](), body[answers.OutagePlan]()),

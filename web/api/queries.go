@@ -30,7 +30,12 @@ func (s *Server) ServeCheck(w http.ResponseWriter, req *http.Request) {
 
 // ServeWhatIf reports what a config change would delete.
 func (s *Server) ServeWhatIf(w http.ResponseWriter, req *http.Request) {
-	s.serveQuery(w, req, s.whatIf, []string{"topic", "factor", "outage"}, []string{"set", "accept_loss"})
+	s.serveQuery(w, req, s.whatIf, []string{"topic", "factor", "outage", "from_file", "delete", "resource"}, []string{"set", "accept_loss", "accept_no_reader"})
+}
+
+// ServeConfigs reports the topic configs that whatif evaluates.
+func (s *Server) ServeConfigs(w http.ResponseWriter, req *http.Request) {
+	respond(w, req, query.Configs(s.View().Fresh()))
 }
 
 // ServePlan reports the disk space that logs need in the steady state, or the retentions that an outage needs.
@@ -97,13 +102,23 @@ func (s *Server) whatIf(ctx context.Context, v *view.View, params url.Values) (a
 	if err != nil {
 		return nil, err
 	}
-	question := advice.Question{Topic: topic, Changes: changes, Factor: factor, AcceptLoss: params["accept_loss"]}
-	outcome := query.WhatIf(ctx, v.Fresh(), s.Now(), s.Logs, question)
-	return answers.NewWhatIf([]advice.Outcome{outcome}, factor).Surviving(model.MillisOf(outage)), nil
+	fromFile, err := param(params, "from_file", false, strconv.ParseBool)
+	if err != nil {
+		return nil, err
+	}
+	deletes, err := param(params, "delete", false, strconv.ParseBool)
+	if err != nil {
+		return nil, err
+	}
+	return query.WhatIf(ctx, v.Fresh(), s.Now(), s.Logs, query.WhatIfRequest{
+		Proposals: []advice.Proposal{{Topic: topic, Changes: changes, Deletes: deletes, Resource: params.Get("resource")}},
+		FromFile:  fromFile, Factor: factor, Outage: model.MillisOf(outage),
+		AcceptLoss: params["accept_loss"], AcceptNoReader: params["accept_no_reader"],
+	}), nil
 }
 
 func (s *Server) plan(_ context.Context, v *view.View, params url.Values) (any, error) {
-	changes, err := query.ParseChanges(params["set"])
+	changes, err := query.ParseValues(params["set"])
 	if err != nil {
 		return nil, err
 	}

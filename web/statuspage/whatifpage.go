@@ -65,23 +65,23 @@ func (p *Pages) ServeWhatIf(w http.ResponseWriter, req *http.Request) {
 }
 
 // limitChanges returns a change for each field of the form that is not empty.
-func limitChanges(params url.Values) (changes []advice.Change, _ error) {
+func limitChanges(params url.Values) ([]advice.Change, error) {
+	var settings []string
 	for _, key := range topicconfig.Keys() {
 		if value := strings.TrimSpace(params.Get(string(key))); value != "" {
 			change, err := queries.NewChange(string(key), value)
 			if err != nil {
 				return nil, err
 			}
-			changes = append(changes, change)
+			settings = append(settings, change.String())
 		}
 	}
-	return changes, nil
+	return queries.ParseValues(settings)
 }
 
 func (p *Pages) try(ctx context.Context, s scene, topic string, changes []advice.Change) *trialAnswer {
 	result, now := s.Fresh(), p.cfg.Now()
-	outcome := queries.WhatIf(ctx, result, now, p.cfg.LogReader, advice.Question{Topic: topic, Changes: changes, Factor: queries.DefaultFactor})
-	whatIf := answers.NewWhatIf([]advice.Outcome{outcome}, queries.DefaultFactor)
+	whatIf := queries.WhatIf(ctx, result, now, p.cfg.LogReader, queries.AskSet(topic, changes...))
 	var text strings.Builder
 	_ = whatIf.Summary(&text, now) // A Builder does not fail.
 	answer := &trialAnswer{Level: levelByExit[whatIf.Exit], Verdict: whatIf.Verdict(), Text: text.String()}

@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/cli/command"
 	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
@@ -29,11 +30,11 @@ func inspect(t *testing.T, c *kafkatest.Cluster, topics ...string) *command.Clus
 // whatIf runs whatif on one topic.
 func whatIf(t *testing.T, c *kafkatest.Cluster, cluster *command.Cluster, topic string, settings ...string) answers.Outcome {
 	t.Helper()
-	trial, err := command.NewTrial(topic, settings)
+	changes, err := query.ParseChanges(settings)
 	if err != nil {
 		t.Fatal(err)
 	}
-	out, err := cluster.WhatIf(c.Context(waitTimeout), []command.Trial{trial}, 2)
+	out, err := cluster.WhatIf(c.Context(waitTimeout), query.AskSet(topic, changes...))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,6 +20,7 @@ import (
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
+	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/kfaketest"
 )
@@ -108,7 +109,7 @@ func TestOneShotWhatIfReportsOnlyLossesThatLookupsShow(t *testing.T) {
 			defer cluster.Close()
 			change, err := advice.ParseChange(c.set)
 			must(t, err)
-			result, err := cluster.WhatIf(t.Context(), []command.Trial{{Topic: "orders", Changes: []advice.Change{change}}}, 2)
+			result, err := cluster.WhatIf(t.Context(), query.AskSet("orders", change))
 			must(t, err)
 			if result.Exit != c.exit {
 				t.Errorf("%+v: exit %d", c, result.Exit)

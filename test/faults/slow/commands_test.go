@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/cli/command"
 	"kafka-retention-exporter/cli/doctor"
+	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 )
 
@@ -68,8 +69,8 @@ func TestCommandsReportFailedLookups(t *testing.T) {
 			w.runUntil(10 * time.Minute)
 			w.setDelay(lookups(late))
 			cluster := w.look(week)
-			sixDays := command.Trial{Topic: week, Changes: []advice.Change{advice.LimitChange("retention.ms", 6*24*time.Hour.Milliseconds())}}
-			answer, err := cluster.WhatIf(w.t.Context(), []command.Trial{sixDays}, 2)
+			sixDays := query.AskSet(week, advice.LimitChange("retention.ms", 6*24*time.Hour.Milliseconds()))
+			answer, err := cluster.WhatIf(w.t.Context(), sixDays)
 			w.must(err)
 			var text strings.Builder
 			w.must(answer.Table(&text))

@@ -82,6 +82,7 @@
 //	plan [KEY=VALUE...]           prints the lines of plan that follow its tables
 //	outage DURATION               prints plan --outage
 //	whatif TOPIC KEY=VALUE        prints the exit code, the losing groups and the notes of whatif; --accept-loss=GROUP may follow
+//	whatif-text TOPIC ARGUMENT... prints the whole answer of whatif, for the arguments of [Story.WhatIf]
 //	end                           ends the story
 //
 // Each expected line has the time of a poll and what changed: an alert with its time left and message, a problem or a

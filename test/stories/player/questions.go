@@ -34,11 +34,35 @@ func cutAcceptLoss(args []string) (groups, others []string) {
 	return groups, others
 }
 
-// WhatIf does what whatif --from does. Each argument is a setting, or --accept-loss=GROUP.
+// AcceptNoReaderFlag is followed by the name of a topic.
+const AcceptNoReaderFlag = "--accept-no-reader="
+
+// WhatIf does what whatif --from --set does. Each argument is a setting, --accept-loss=GROUP, --accept-no-reader=TOPIC or
+// --outage=DURATION. With --file, the settings come from a short file, and with --delete a file deletes the topic.
 func (s *Story) WhatIf(topic string, args ...string) answers.WhatIf {
-	accepted, settings := cutAcceptLoss(args)
-	changes, err := query.ParseChanges(settings)
-	s.Out.Fail(err)
+	request := query.AskSet(topic)
+	request.AcceptLoss, args = cutAcceptLoss(args)
+	for _, arg := range args {
+		var err error
+		switch flag, value, _ := strings.Cut(arg, "="); flag {
+		case "--accept-no-reader":
+			request.AcceptNoReader = append(request.AcceptNoReader, value)
+		case "--outage":
+			request.Outage, err = ParseDuration(value)
+		case "--file", "--delete":
+			request.FromFile, request.Proposals[0].Deletes = true, flag == "--delete"
+		default:
+			var changes []advice.Change
+			changes, err = query.ParseChanges([]string{arg})
+			request.Proposals[0].Changes = append(request.Proposals[0].Changes, changes...)
+		}
+		s.Out.Fail(err)
+	}
+	return s.Ask(request)
+}
+
+// Ask does what whatif --from does.
+func (s *Story) Ask(request query.WhatIfRequest) answers.WhatIf {
 	e := s.Exporter
 	batches := 0
 	lookup := func(ctx context.Context, now func() model.Instant, batch []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
@@ -48,10 +72,28 @@ func (s *Story) WhatIf(topic string, args ...string) answers.WhatIf {
 		}
 		return e.collector.LookUp(ctx, now, batch)
 	}
-	logs := &query.LogReader{Engine: func() *engine.Engine { return e.Engine }, Lookup: lookup, Timeout: time.Hour, SegmentsTimeout: time.Hour}
-	question := advice.Question{Topic: topic, Changes: changes, Factor: query.DefaultFactor, AcceptLoss: accepted}
-	outcome := query.WhatIf(context.Background(), e.Engine.Last(), s.Now, logs, question)
-	return answers.NewWhatIf([]advice.Outcome{outcome}, query.DefaultFactor)
+	logs := &query.LogReader{
+		Engine: func() *engine.Engine { return e.Engine }, Lookup: lookup, Timeout: time.Hour, SegmentsTimeout: time.Hour,
+		Defaults: e.collector.Defaults,
+		LacksTopic: func(_ context.Context, topic string) bool {
+			return !slices.ContainsFunc(s.Topics, func(t *sim.Topic) bool { return t.Name == topic })
+		},
+	}
+	return query.WhatIf(context.Background(), e.Engine.Last(), s.Now, logs, request)
+}
+
+// printGate prints the whole answer of whatif.
+func (s *Story) printGate(args []string) error {
+	answer := s.WhatIf(args[0], args[1:]...)
+	var text strings.Builder
+	err := answer.Summary(&text, s.Now)
+	s.Out.Addf("whatif %s exits with %d", strings.Join(args, " "), answer.Exit)
+	for line := range strings.Lines(text.String()) {
+		if line = strings.TrimSpace(line); line != "" {
+			s.Out.Addf("| %s", line)
+		}
+	}
+	return err
 }
 
 // printWhatIf also requires that whatif accepts the smallest limits that it names.

@@ -120,6 +120,7 @@ var Commands = map[string]struct {
 	Run       func(s *Story, args []string) error
 }{
 	"topic":             {1, (*Story).topic},
+	"whatif-text":       {2, (*Story).printGate},
 	"defaults":          {1, (*Story).setDefaults},
 	"delete-topic":      {1, (*Story).deleteTopic},
 	"offsets.retention": {1, (*Story).offsetsRetention},
