@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // nextCheck applies model.Decide to a log with the proposed config, at the expected and at the
@@ -103,8 +104,10 @@ func (l changedLog) caveats() (out []Caveat) {
 		return nil
 	case set.Tiered:
 		return []Caveat{partitionCaveat("tiered", l.Key, "the topic is tiered, and its remote segments are not visible")}
-	case l.Settings.Policy.Compacts():
-		return []Caveat{partitionCaveat("compacted", l.Key, "the log is compacted, so its segment boundaries are unknown")}
+	}
+	if groups := l.groupsInDoubtByCompaction(); len(groups) > 0 {
+		doubt := wording.Objection{Clause: "the log is compacted, so its segment boundaries are unknown", Acceptable: groups}
+		return []Caveat{partitionCaveat("compacted", l.Key, doubt.Explained("whatif"))}
 	}
 	if !l.Laid && !set.Nominal && slices.ContainsFunc(l.Readers, l.dependsOnSegments) {
 		out = append(out, partitionCaveat("segments_unknown", l.Key, "some of its segment boundaries are unknown"))
@@ -116,6 +119,18 @@ func (l changedLog) caveats() (out []Caveat) {
 		out = append(out, partitionCaveat("log_timestamps_unknown", l.Key, "its record timestamps are unknown"))
 	}
 	return out
+}
+
+// groupsInDoubtByCompaction returns the readers of a compacted log whose backlog may not be kept. Under retention.bytes that is
+// every reader, because offsets do not tell the size of a backlog there.
+func (l changedLog) groupsInDoubtByCompaction() (groups []string) {
+	_, sized := l.proposed.SizeLimit()
+	for _, r := range l.Readers {
+		if l.Settings.Policy.Compacts() && (sized || l.dependsOnSegments(r)) {
+			groups = append(groups, r.Group)
+		}
+	}
+	return groups
 }
 
 // dependsOnSegments reports whether the proposed limits alone may not keep a reader's backlog.
