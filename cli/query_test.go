@@ -163,7 +163,7 @@ func TestInvalidQueriesExitWithTwo(t *testing.T) {
 		"set: want":                     {"whatif", unreachable, "--topic=t"},
 		"set: unsupported config":       {"whatif", unreachable, "--topic=t", "--set=compression.type=zstd"},
 		"from-file: cannot be combined": {"whatif", unreachable, "--topic=t", "--from-file=x.yml"},
-		"lists no topic":       {"whatif", unreachable, "--from-file=" + empty},
+		"lists no topic":                {"whatif", unreachable, "--from-file=" + empty},
 		`factor: "0" is not`:            {"whatif", unreachable, "--topic=t", "--set=retention.ms=1", "--factor=0"},
 		`within: "-1h" is less`:         {"plan", unreachable, "--within=-1h"},
 		`rate: "-1" is not`:             {"plan", unreachable, "--rate=-1"},

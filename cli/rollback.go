@@ -47,7 +47,7 @@ func (s *settings) rollbackScope() (rollback.Scope, error) {
 	switch {
 	case s.query.from == "":
 		return scope, errors.New("rollback needs --from, because only a running exporter knows the old limits. Example: " + program + " " + examples[rollbackCommand][1])
-	case s.typed.group == model.Known(""), slices.Contains(s.rollback.topics, ""), slices.Contains(scope.AcceptLoss, ""):
+	case s.typed.group == model.Known(""), slices.Contains(s.rollback.topics, ""):
 		return scope, errors.New("the name of a group or of a topic is empty")
 	case s.rollback.all && isNarrowed:
 		return scope, errors.New("--all cannot be combined with a group or --topic")

@@ -23,7 +23,7 @@ func TestRollbackRefusesBadArguments(t *testing.T) {
 		"--execute needs a group":  {"--from=localhost:10059", "--execute"},
 		"--all cannot be combined": {"billing", "--from=localhost:10059", "--all"},
 		"of a topic is empty":      {"--from=localhost:10059", "--topic=", "--execute"},
-		"the name of a group":      {"--from=localhost:10059", "--accept-loss="},
+		"the name of a group":      {"", "--from=localhost:10059"},
 		"rollback takes one group": {"billing", "audit", "--from=localhost:10059"},
 		"--force is a flag of":     {"billing", "--from=localhost:10059", "--force"},
 		"kafka.brokers":            {"billing", "--from=localhost:10059", "--execute"},

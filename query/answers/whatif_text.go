@@ -37,7 +37,7 @@ func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 		if a.countsLosses(o) {
 			o.writeCures(p)
 		}
-		if !o.Deletes && !o.NotFound {
+		if len(o.Partitions)+len(o.Safe) > 0 {
 			p.linef("Safe: %s", cmp.Or(human.List(o.Safe, maxNames), "no group"))
 		}
 		o.writeSurvival(p)

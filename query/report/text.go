@@ -32,7 +32,7 @@ type Section struct {
 	Remark, Path string
 }
 
-// Line is about a group, or else about a topic.
+// Line is about a topic, or else about a group, whose ID may be empty.
 type Line struct {
 	Group, Topic string
 	Text         sentence.Text // Text follows the name.
@@ -97,7 +97,7 @@ func (r *Report) Markdown() string {
 	for _, s := range r.Sections() {
 		fmt.Fprintf(&out, "\n### %s\n\n", s.Title)
 		for _, line := range s.Lines {
-			fmt.Fprintf(&out, "- %s %s\n", sentence.Name(cmp.Or(line.Group, line.Topic)).Markdown(), line.Text.Markdown())
+			fmt.Fprintf(&out, "- %s %s\n", sentence.Name(cmp.Or(line.Topic, human.Name(line.Group))).Markdown(), line.Text.Markdown())
 		}
 		if s.Path != "" && r.address != "" {
 			s.Remark += " See " + r.address + "/" + s.Path

@@ -68,6 +68,7 @@ func nameText(name string) string { return human.Escape(view.LabelValue(name)) }
 
 // nameParts splits a name after its first dots and underscores, where browsers would not wrap it otherwise.
 func nameParts(name string) (parts []string) {
+	name = human.Name(name) // The link to a group whose ID is empty needs a text.
 	for range 9 {
 		end := strings.IndexAny(name, "._") + 1
 		if end == 0 {

@@ -72,6 +72,7 @@ func topicSettings() []setting {
 		{"index.interval.bytes", "log.index.interval.bytes", "4096", func(s *model.Settings, v value) error { return parseInt(v, &s.IndexIntervalBytes) }},
 		{"max.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms", forever, setCompactionLag},
 		{"delete.retention.ms", "log.cleaner.delete.retention.ms", "86400000", ignored}, // kafkalog.Log does not compact
+		{"min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms", "0", ignored},
 		{"message.timestamp.type", "log.message.timestamp.type", "CreateTime", setTimestampType},
 		{"file.delete.delay.ms", "log.segment.delete.delay.ms", "60000", func(s *model.Settings, v value) error { return parseInt(v, &s.FileDeleteDelay) }},
 		{"remote.storage.enable", "", "false", ignored}, // kafkalog.Log has no tiers
