@@ -50,7 +50,7 @@ func (c *commandLine) protectFlags() {
 	status.Flag("output", "Output format: table or json.").Default("table").SetValue(oneOf(textInto(&c.query.output), "table", "json"))
 	release.Flag("topic", "Topic to restore.").StringVar(&p.topic)
 	release.Flag("all", "Restore all extended topics.").BoolVar(&p.all)
-	release.Flag("force", "Restore even if a group would lose records, or if that is unknown.").BoolVar(&p.force)
+	release.Flag("force", "Restore even if a group may lose records, or if that is unknown.").BoolVar(&p.force)
 }
 
 func (p protectSettings) readPolicy() (*policy.Policy, error) {

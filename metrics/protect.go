@@ -20,7 +20,7 @@ var (
 	protectChanges = counter("protect_changes_total",
 		"Config changes by this process. The reason at_risk is a raise; the others are restores.", "reason")
 	extensionStart = gauge("protect_extension_start_timestamp_seconds",
-		"Time of the first raise of an extended topic.", "topic")
+		"Time from which max_duration counts for an extended topic.", "topic")
 	extensionEnd = gauge("protect_extension_end_timestamp_seconds",
 		"Time at which max_duration ends the extension, even if records are then lost.", "topic")
 	extensionExtra = gauge("protect_extension_extra_bytes",

@@ -160,6 +160,7 @@ func (c *Controller) begin(ctx context.Context, p lowering.Poll, release *Releas
 		Observations:     c.observations,
 		Starting:         c.steps < startingPolls,
 		Unattended:       access == readOnly && !c.otherIsActive(),
+		OtherIsActive:    c.otherIsActive(),
 		offsetsRetention: OffsetsRetention(p.Snapshot),
 	}
 	if c.Policy.DryRun {

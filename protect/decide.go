@@ -5,13 +5,10 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/advice/lowering"
-	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/policy"
-	"kafka-retention-exporter/verdict/objection"
 	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
-	"kafka-retention-exporter/verdict/wording"
 )
 
 // Input is all that a decision depends on.
@@ -32,6 +29,8 @@ type Input struct {
 	Failures map[string]error
 	// Unattended is set if no instance of protect can make changes.
 	Unattended bool
+	// OtherIsActive is set if another instance makes the changes.
+	OtherIsActive bool
 	// Release is nil unless the user has run the command "protect release". Decide then only restores the original
 	// retention of the requested topics, and raises nothing.
 	Release *ReleaseRequest
@@ -96,21 +95,11 @@ type Decision struct {
 	Problems     []Problem
 	Extension    plan.Extension
 	Observations Observations
-	// Objections has what speaks against the original retention. It applies only while the retention is raised.
-	Objections objection.List
 
 	// obstacle is why the topic's retention cannot be changed as its groups need. Its Reason is empty if it can be.
 	obstacle Problem
 	// groupsInNeed are the groups that could lose records soon unless the retention is raised.
 	groupsInNeed []string
-}
-
-// namesShown is the most groups or objections that one message lists.
-const namesShown = 3
-
-// whyUnsafe says why the original retention may lose records, in a clause that can follow "because", or returns "".
-func (d *Decision) whyUnsafe() string {
-	return human.Escape(human.List(wording.Clauses(d.Objections.Foremost(), namesShown), namesShown))
 }
 
 // topicsToRead returns the sorted names of the topics whose config must be read: those with a Record in the state

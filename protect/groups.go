@@ -34,7 +34,7 @@ func pairsOf(r *forecast.TopicReport, group string) []forecast.Pair {
 func (t *topic) assessGroups() {
 	t.out.Observations = t.in.Observations[t.name]
 	if !t.hasCurrentForecast() {
-		t.out.Objections.AddDetails(objection.Unseen, "the topic has no current forecast")
+		t.objections = lowering.Unseen(lowering.Protect, "the topic has no current forecast")
 		return
 	}
 	afterRestore := t.reportUnder(t.restoredLimits)
@@ -42,18 +42,24 @@ func (t *topic) assessGroups() {
 	for i := range record.Groups {
 		t.updateSuspension(&record.Groups[i])
 	}
-	for firstIndex, pairs := range afterRestore.Groups() {
-		t.addNeed(pairs[0].Key.Group, func(blank need) []need { return t.assessPartitions(blank, firstIndex, pairs) })
-	}
+	t.findNeeds()
 	record.Groups = slices.DeleteFunc(record.Groups, t.canLeaveRecord)
 	record.ChangedByOthers = record.ChangedByOthers && record.hasSuspendedGroup()
 	if !t.extended {
+		record.Wait = nil
 		return
 	}
 	q := lowering.Question{Asker: lowering.Protect, Topic: t.name, Present: t.presentLimits, Lower: t.restoredLimits, Forecasts: afterRestore}
-	q.Covers = func(group string) bool { return t.in.Policy.RuleFor(group, t.name) != nil }
-	t.out.Objections = lowering.Judge(&t.in.Poll, q)
+	q.Found.Add(objection.WouldAlert, t.in.WouldAlert(new(verdict.Judge), t.name, afterRestore)...)
+	t.objections = lowering.Judge(&t.in.Poll, q)
+	if record.Wait != nil && !t.endWaitOnNewNeed() {
+		t.updateEnd(record)
+		// A wait causes no raise. What is left are the needs that only report a missing input.
+		t.needs = slices.DeleteFunc(t.needs, func(n need) bool { return !n.reportOnly })
+		return
+	}
 	t.updateGroups(record)
+	foundSoFar := len(q.Found)
 	for _, g := range record.Groups {
 		switch {
 		case !slices.ContainsFunc(pairsOf(afterRestore, g.Name), hasOffset):
@@ -64,8 +70,15 @@ func (t *topic) assessGroups() {
 			t.addNeed(g.Name, t.assessWholeLog)
 		}
 	}
-	if len(q.Found) > 0 { // The record's groups follow from the first answer.
-		t.out.Objections = lowering.Judge(&t.in.Poll, q)
+	if len(q.Found) > foundSoFar { // The record's groups follow from the first answer.
+		t.objections = lowering.Judge(&t.in.Poll, q)
+	}
+}
+
+// findNeeds adds to t.needs the groups whose forecasts call for more than t.presentLimits.
+func (t *topic) findNeeds() {
+	for firstIndex, pairs := range t.reportUnder(t.restoredLimits).Groups() {
+		t.addNeed(pairs[0].Key.Group, func(blank need) []need { return t.assessPartitions(blank, firstIndex, pairs) })
 	}
 }
 
@@ -156,8 +169,7 @@ func (t *topic) groupRecovered(pairs []forecast.Pair) bool {
 }
 
 // updateGroups adds to a Record the groups that depend on the raised retention and match a rule. For each group of the
-// Record, it notes which offsets the group may have skipped and whether it has offsets. It also moves record.End to
-// record.Start plus the longest max_duration of the groups' rules, but never to an earlier time.
+// Record, it notes which offsets the group may have skipped and whether it has offsets. It also updates record.End.
 func (t *topic) updateGroups(record *Record) {
 	skips := t.skipsByGroup()
 	for _, name := range t.dependentGroups(skips) {
@@ -172,18 +184,25 @@ func (t *topic) updateGroups(record *Record) {
 	for i := range record.Groups {
 		g := &record.Groups[i]
 		pairs := pairsOf(t.reportUnder(t.restoredLimits), g.Name)
-		if rule := t.in.Policy.RuleFor(g.Name, t.name); rule != nil {
-			record.End = max(record.End, record.Start.Add(rule.MaxDuration))
-		}
 		g.updateSkipped(skips[g.Name], pairs)
 		observations.hadOffsets[g.Name] = slices.ContainsFunc(pairs, hasOffset)
+	}
+	t.updateEnd(record)
+}
+
+// updateEnd moves record.End to record.Start plus the longest max_duration of the groups' rules, but never to an earlier time.
+func (t *topic) updateEnd(record *Record) {
+	for _, group := range record.raisedFor() {
+		if rule := t.in.Policy.RuleFor(group, t.name); rule != nil {
+			record.End = max(record.End, record.Start.Add(rule.MaxDuration))
+		}
 	}
 }
 
 // dependentGroups returns the groups that depend on a raised retention: they would lose records under the original
 // retention, need a raise, or may have skipped records that are still in the log. A name may occur more than once.
 func (t *topic) dependentGroups(skips map[string][]*losses.Record) []string {
-	names := t.out.Objections.Of(objection.Loses).Groups()
+	names := t.objections.Of(objection.Loses).Groups()
 	for _, n := range t.needs {
 		names = append(names, n.group)
 	}

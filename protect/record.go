@@ -19,7 +19,7 @@ const (
 )
 
 // Record is the state topic's entry for the present or last extension of a topic. Times are Unix milliseconds. Start is the
-// time of the first raise, and End is when max_duration ends the extension.
+// time of the first raise, or of the need that has ended a wait. End is when max_duration ends the extension.
 //
 // A record is in one of these states:
 //
@@ -43,6 +43,11 @@ type Record struct {
 	// ChangedByOthers is set when someone else changes a retention limit that protect has raised, and cleared when the
 	// groups have caught up. While it is set, protect does not raise the topic's retention.
 	ChangedByOthers bool `json:"yielded,omitempty"`
+	// Wait is set once the groups have stayed recovered for release_after, while Risk holds up the restore. Groups is then
+	// empty, as after a restore, and the next need begins a new max_duration.
+	Wait *Wait `json:"wait,omitempty"`
+	// Risk is what last spoke against the original retention while the topic was extended.
+	Risk Risk `json:"risk,omitzero"`
 
 	// At is the time of the topic's last config change. The fields after it describe the same change.
 	At     model.Instant `json:"at"`
@@ -55,6 +60,19 @@ type Record struct {
 	// Freed is set only if the original retention was restored for the reason LowDiskSpace. It estimates the space that
 	// this frees on the file system that ran low.
 	Freed model.Bytes `json:"freed_bytes,omitempty"`
+}
+
+// Wait is the last part of an extension, in which only the restore is left to do. It is immutable.
+type Wait struct {
+	// Recovered has the groups for which the retention was raised. Their rules still say when the extension ends.
+	Recovered []string `json:"recovered,omitempty"`
+}
+
+// Risk says why the original retention may lose records. It is zero if nothing objects.
+type Risk struct {
+	Why       string `json:"why"`                  // Why is a clause that can follow "because".
+	Cure      string `json:"cure,omitempty"`       // Cure says in whole sentences what clears the risk.
+	OnlyWarns bool   `json:"only_warns,omitempty"` // OnlyWarns is set if a forced restore does not page.
 }
 
 // Limit records the changes to a topic's retention.ms or retention.bytes. Original is the setting to restore. Previous
@@ -168,6 +186,22 @@ func (r *Record) limit(key topicconfig.Key) *Limit {
 		return &r.Limits[i]
 	}
 	return nil
+}
+
+// groupNames returns the names of the record's groups.
+func (r *Record) groupNames() (names []string) {
+	for _, g := range r.Groups {
+		names = append(names, g.Name)
+	}
+	return names
+}
+
+// raisedFor returns the groups for which the retention was raised, even if they have left the record for a wait.
+func (r *Record) raisedFor() []string {
+	if r.Wait != nil {
+		return r.Wait.Recovered
+	}
+	return r.groupNames()
 }
 
 // group returns the record's entry for a group, or nil if there is none.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/internal/human"
@@ -58,18 +59,19 @@ func (r *ReleaseRequest) includes(topic string) bool { return r.Topic == "" || r
 // outcome says what the command "protect release" has done to one topic. before is the decision on that topic as it was
 // before the command wrote anything.
 func (s *step) outcome(before *Decision) Outcome {
-	o := Outcome{Topic: before.Status.Topic, Unsafe: !before.Objections.Allows()}
+	risk := before.Record.Risk
+	o := Outcome{Topic: before.Status.Topic, Unsafe: risk.Why != ""}
 	after := s.decisionOn(o.Topic)
 	o.Restored = after == nil || !after.Status.Extended
 	switch failure := s.configFailures[o.Topic]; {
 	case o.Restored && o.Unsafe:
-		o.Message = "The original retention is restored, although " + before.whyUnsafe() + "."
+		o.Message = "The original retention is restored, although " + risk.Why + "."
 	case o.Restored:
 		o.Message = "The original retention is restored."
 	case failure != nil:
 		o.Message = "The config change failed: " + human.Escape(failure.Error()) + "."
 	case before.Intent == nil && o.Unsafe && !s.in.Release.Force:
-		o.Message = "It is not restored, because " + before.whyUnsafe() + ". Add --force to restore it anyway."
+		o.Message = strings.TrimSpace("It is not restored, because "+risk.Why+". "+risk.Cure) + " Add --force to restore it anyway."
 	case before.Intent == nil:
 		o.Message = before.Status.NoteWith(before.Problems)
 	case s.Policy.DryRun:

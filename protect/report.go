@@ -74,14 +74,6 @@ func (r report) addNote(sentence string) {
 	r.out.Status.Note = strings.TrimSpace(r.out.Status.Note + " " + sentence)
 }
 
-// recordedGroups returns the names of the groups in the topic's record.
-func (r report) recordedGroups() (names []string) {
-	for _, g := range r.record.Groups {
-		names = append(names, g.Name)
-	}
-	return names
-}
-
 // addObstacle reports why a needed change of the retention is not made. A failed restore is critical if max_duration or
 // low disk space demanded it. A missing raise is critical only if a loss is estimated within the lead time, not if a
 // loss is merely possible by then.
@@ -91,7 +83,7 @@ func (r report) addObstacle() {
 		r.obstacle = problem(Refused, "Its config change failed: "+human.Escape(err.Error())+". Run doctor --policy.")
 		if isRestore := intent.Reason != AtRisk; isRestore {
 			r.obstacle.Critical = intent.Reason == MaxDuration || intent.Reason == LowDiskSpace
-			r.addProblem(r.obstacle, r.recordedGroups()...)
+			r.addProblem(r.obstacle, r.record.groupNames()...)
 			return
 		}
 	}
@@ -154,20 +146,17 @@ func (r report) addForeignChange() {
 // config cannot be read, a file system is low on space, or a group's offsets are missing.
 func (r report) addExtensionProblems() {
 	record := &r.record
-	quarterOfExtension := record.End.Sub(record.Start) / 4
-	warningTime := max(5*r.in.Interval, min(model.MillisOf(threshold.PageHorizon), quarterOfExtension))
-	endIsNear := r.in.Now >= record.End.Add(-warningTime)
-	if endIsNear && !r.out.Objections.Allows() {
+	if r.endIsNear() && record.Risk.Why != "" {
 		p := problem(Ending, "At "+wording.Timestamp(record.End)+" protect restores the original retention, although "+
-			r.out.whyUnsafe()+". For more time, raise max_duration and restart protect.")
-		p.Critical = true
-		r.addProblem(p, r.recordedGroups()...)
+			record.Risk.Why+". For more time, raise max_duration and restart protect.")
+		p.Critical = !record.Risk.OnlyWarns
+		r.addProblem(p, r.record.groupNames()...)
 	}
 	unknownReported := slices.ContainsFunc(r.out.Problems, func(p Problem) bool { return p.Reason == UnknownInput })
 	if r.actualConfig == nil && !unknownReported {
 		p := problem(UnknownInput, "Its config cannot be read: "+r.configErr.Error()+".")
 		p.Critical = r.in.Now >= record.End
-		r.addProblem(p, r.recordedGroups()...)
+		r.addProblem(p, r.record.groupNames()...)
 	}
 	if r.lowFileSystem != "" {
 		// A group can have only one problem for each reason, so this problem replaces any other about disk space.
@@ -175,9 +164,16 @@ func (r report) addExtensionProblems() {
 		p := problem(DiskSpace, "There is less than min_free on "+r.lowFileSystem+
 			". Below half of min_free, protect may end the extension, even if that loses records. Add or free disk space.")
 		p.Critical = true
-		r.addProblem(p, r.recordedGroups()...)
+		r.addProblem(p, r.record.groupNames()...)
 	}
 	r.addMissingOffsets()
+}
+
+// endIsNear reports whether it is time to announce the restore at max_duration.
+func (t *topic) endIsNear() bool {
+	quarterOfExtension := t.record.End.Sub(t.record.Start) / 4
+	warningTime := max(5*t.in.Interval, min(model.MillisOf(threshold.PageHorizon), quarterOfExtension))
+	return t.in.Now >= t.record.End.Add(-warningTime)
 }
 
 // addMissingOffsets reports a critical problem for each group of the topic's Record whose offsets the predictor does
@@ -212,7 +208,7 @@ func (r report) addMissingOffsets() {
 	}
 }
 
-// addEndedExtension reports on a topic whose retention is not raised. It adds a critical problem for a while after a
+// addEndedExtension reports on a topic whose retention is not raised. It adds a problem for a while after a
 // restore that may have lost records, and a note while the groups must catch up before the next raise.
 func (r report) addEndedExtension() {
 	record := &r.record
@@ -220,8 +216,8 @@ func (r report) addEndedExtension() {
 		causes := map[Reason]string{MaxDuration: "at max_duration", LowDiskSpace: "for lack of disk space", Released: "by force"}
 		p := problem(Ended, "The original retention was restored "+causes[record.Reason]+", although "+record.Unsafe+
 			". To keep the records that are left, raise the retention yourself.")
-		p.Critical = true
-		r.addProblem(p, r.recordedGroups()...)
+		p.Critical = !record.Risk.OnlyWarns
+		r.addProblem(p, r.record.groupNames()...)
 	}
 	mayGetAnother := slices.ContainsFunc(record.Groups, func(g Group) bool { return g.OnceMore })
 	if record.hasSuspendedGroup() && !record.ChangedByOthers && !mayGetAnother {
@@ -237,7 +233,7 @@ func (r report) setStatus() {
 	if !r.extended {
 		return
 	}
-	status.Groups = r.recordedGroups()
+	status.Groups = r.record.raisedFor()
 	status.Start, status.End = r.record.Start, r.record.End
 	for _, limit := range r.record.Limits {
 		setting := limit.Next
@@ -267,7 +263,7 @@ func (r report) setExtension() {
 	for _, pairs := range extension.Original.Groups() {
 		group := pairs[0].Key.Group
 		rule := r.in.Policy.RuleFor(group, r.name)
-		if until, known := r.protectedUntil(group).Get(); known && r.extended {
+		if until, known := r.protectedUntil(group).Get(); known && r.extended && until > r.in.Now {
 			reportedUntil[group] = until
 			extension.Groups[group] = plan.Protection{Until: model.Known(until), Quiet: rule != nil && !rule.Page}
 		}
@@ -275,6 +271,9 @@ func (r report) setExtension() {
 	r.out.Extension = extension
 	r.out.Observations.reportedUntil = reportedUntil
 }
+
+// smallDelay is a minute. A protection that ends so much later than it was reported is rarely worth a new message.
+const smallDelay = model.Millis(60_000)
 
 // protectedUntil returns when a group's protection ends: at the end of the extension, or earlier if the group loses
 // records even under the highest limits that protect would set for it. If a loss time is unknown, it repeats the last
@@ -284,14 +283,18 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 	forecasts := r.reportUnder(r.dependableLimits(group))
 	until := r.record.End
 	for _, f := range pairsOf(forecasts, group) {
-		// A partition counts only if the group is expected to read it and is not below the log start already.
-		if !unread.Reads(&f) || f.State == model.Known(forecast.Lost) {
+		seemsRetired := unread.SeemsRetired(&f)
+		if !unread.Reads(&f) && !seemsRetired {
 			continue
 		}
 		loss, known := f.NextLoss(forecasts.Partitions[f.Key.PartitionKey], forecasts.At).At.Get()
+		if f.State == model.Known(forecast.Lost) { // The next deletion on this partition takes more of its records.
+			until = min(until, model.MaybeOf(loss, known).Or(model.Forever))
+			continue
+		}
 		// The forecast of a batch job counts on its next run, which may not come. A new group's rate is unknown so far.
 		isBatchJob := f.State == model.Known(forecast.Batch)
-		if isBatchJob || !known && !hasLast {
+		if isBatchJob || seemsRetired || !known && !hasLast {
 			loss, known = f.LossIfStopped(forecasts.At).At.Get()
 		}
 		if !known && !hasLast { // A new instance has no estimate yet for a position that it has just loaded.
@@ -306,14 +309,17 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 		return model.Known(until)
 	}
 	// The estimate moves at every poll, but the alert that quotes it should not. So the last reported time stays
-	// while it is at most tolerance too early. A new time is reported early by 5 % of the time left, so that it can
-	// stay when the estimate moves a little earlier.
+	// while it is at most tolerance too early. A new time is reported a little early, so that it can stay when the
+	// estimate moves earlier. The margin is smaller for an estimate that has not done so.
 	timeLeft := max(0, until.Sub(r.in.Now))
-	tolerance := max(timeLeft/5, r.in.Interval)
-	if hasLast && last <= until && until.Sub(last) <= tolerance {
-		return model.Known(last)
+	tolerance := max(timeLeft/10, min(timeLeft/5, smallDelay), r.in.Interval)
+	switch {
+	case !hasLast || last > until:
+		return model.Known(until.Add(-timeLeft / 20))
+	case until.Sub(last) > tolerance:
+		return model.Known(until.Add(-timeLeft / 50))
 	}
-	return model.Known(until.Add(-timeLeft / 20))
+	return model.Known(last)
 }
 
 // dependableLimits returns the highest retention limits that a group can count on: the caps of its rule, or the present
@@ -321,7 +327,9 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 func (r report) dependableLimits(group string) topicconfig.Limits {
 	topicBlocked := r.in.Unattended || r.record.ChangedByOthers || r.obstacle.Reason != ""
 	rule := r.in.Policy.RuleFor(group, r.name)
-	if topicBlocked || rule == nil || r.record.isSuspended(group) {
+	pairs := pairsOf(r.reportUnder(r.presentLimits), group)
+	seemsRetired := slices.ContainsFunc(pairs, func(f forecast.Pair) bool { return unread.SeemsRetired(&f) })
+	if topicBlocked || rule == nil || seemsRetired || r.record.isSuspended(group) {
 		return r.presentLimits
 	}
 	return highestAllowed(r.presentLimits, rule)

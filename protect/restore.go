@@ -1,6 +1,8 @@
 package protect
 
 import (
+	"strings"
+
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/policy"
@@ -15,12 +17,13 @@ func (t *topic) considerRestore() {
 		t.out.Observations = Observations{}
 		return
 	}
+	t.updateRisk()
 	whyWait := t.trackRecovery()
 	if t.actualConfig == nil {
 		return // Without the topic's config, it is unknown which limits still have a value that protect wrote.
 	}
 	if request := t.in.Release; request != nil {
-		allowed := request.Force || t.out.Objections.Allows()
+		allowed := request.Force || t.record.Risk.Why == ""
 		if request.includes(t.name) && allowed {
 			t.restore(Released, "protect release was run")
 		}
@@ -35,7 +38,10 @@ func (t *topic) considerRestore() {
 	case whyWait == "":
 		t.restore(Recovered, "its groups have recovered")
 	default:
-		t.out.Status.Note = "The restore waits: " + whyWait + "."
+		t.out.Status.Note = strings.TrimSpace("The restore waits: " + whyWait + ". " + t.record.Risk.Cure)
+		if t.record.Wait != nil {
+			t.out.Status.Note += " To restore it anyway, run protect release --force."
+		}
 	}
 }
 
@@ -49,10 +55,13 @@ func (t *topic) trackRecovery() (whyWait string) {
 	allRecovered := behind == "" && t.hasCurrentForecast()
 	observations.recoveredSince = model.MaybeOf(recoveredSince, allRecovered)
 	newcomer := t.trackJoiningGroups(releaseAfter)
+	if stayedRecovered := allRecovered && t.in.Now.Sub(recoveredSince) >= releaseAfter; stayedRecovered {
+		t.beginWait()
+	}
 
 	switch {
-	case !t.out.Objections.Allows():
-		return t.out.whyUnsafe()
+	case t.record.Risk.Why != "":
+		return t.record.Risk.Why
 	case behind != "":
 		return "group " + human.Escape(behind) + " has not recovered"
 	case t.lateRaise:
@@ -70,7 +79,7 @@ func (t *topic) trackRecovery() (whyWait string) {
 // return to the original retention, but only for wait, because some groups never commit.
 func (t *topic) trackJoiningGroups(wait model.Millis) (newcomer string) {
 	joiningSince := map[string]model.Instant{}
-	for _, group := range t.out.Objections.With(objection.Delays).Groups() {
+	for _, group := range t.objections.With(objection.Delays).Groups() {
 		since, known := t.out.Observations.joiningSince[group]
 		if !known {
 			since = t.in.Now
@@ -142,7 +151,7 @@ func (t *topic) raisedKeys() (keys []topicconfig.Key) {
 // field of the announced change says why. why is the reason for the restore, as a clause that can follow "because".
 func (t *topic) restore(reason Reason, why string) {
 	intent := t.newIntent(reason, why)
-	intent.Unsafe = t.out.whyUnsafe()
+	intent.Unsafe = t.record.Risk.Why
 	t.restoreKeys(t.raisedKeys())
 }
 

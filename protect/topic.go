@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/verdict/objection"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -30,6 +31,8 @@ type topic struct {
 
 	reports map[topicconfig.Limits]*forecast.TopicReport // The map caches the topic's forecasts by retention limits.
 	needs   []need
+	// objections has what speaks against the original retention. It is empty unless the topic is extended.
+	objections objection.List
 	// beyondCaps has the groups that will soon lose records by a limit that cannot rise while the other can, each with a
 	// message that says so.
 	beyondCaps map[string]string

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"flag"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,6 +19,28 @@ func TestAKindWithoutARowBlocksEveryAsker(t *testing.T) {
 	for asker := range askers {
 		if got := EffectOf(objection.Kinds, asker); got != objection.Blocks {
 			t.Errorf("asker %d gets the effect %d", asker, got)
+		}
+	}
+}
+
+func TestAForcedRestoreAlertsForEachObjectionThatBlocksProtect(t *testing.T) {
+	for kind := range objection.Kinds + 1 {
+		blocksProtect := !objection.List{{Kind: kind, Effect: EffectOf(kind, Protect)}}.Allows()
+		if alerts := AlarmOf(kind) != Silent; alerts != blocksProtect {
+			t.Errorf("kind %d blocks protect: %t, but alerts: %t", kind, blocksProtect, alerts)
+		}
+	}
+}
+
+func TestProtectWaitsWhereRollbackRefusesForUnreadRecords(t *testing.T) {
+	aboutOtherThings := []objection.Kind{
+		objection.LosesBySchedule, objection.HabitInDoubt, objection.RepeatedOutages, objection.LocalLimit, objection.Settling,
+	}
+	for kind := range objection.Kinds {
+		refusal := EffectOf(kind, Rollback)
+		refuses := refusal == blocks || refusal == doubts
+		if refuses && !slices.Contains(aboutOtherThings, kind) && EffectOf(kind, Protect) != refusal {
+			t.Errorf("protect does not wait for kind %d", kind)
 		}
 	}
 }
@@ -39,8 +62,9 @@ func TestManualTables(t *testing.T) {
 	words := [askers]map[objection.Effect]string{
 		Rollback: {blocks: "refuses", doubts: "refuses", named: "names it"},
 		WhatIf:   {blocks: "exits with 1", doubts: "exits with 2"},
-		Protect:  {blocks: "waits", doubts: "waits", delays: "waits a while", named: "names it"},
+		Protect:  {blocks: "waits", doubts: "waits", delays: "waits for `release_after`", named: "names it"},
 	}
+	alarms := map[Alarm]string{Pages: "pages", PagesIfCovered: "pages if the policy covers G, and otherwise warns", Warns: "warns", Silent: "-"}
 	var rows [][]string
 	for kind := range objection.Kinds {
 		clause := wording.Clauses(objection.List{{Kind: kind, Group: "G", Detail: details[kind]}}, 1)[0]
@@ -51,13 +75,13 @@ func TestManualTables(t *testing.T) {
 		for asker := range askers {
 			row = append(row, cmp.Or(words[asker][EffectOf(kind, asker)], "-"))
 		}
-		rows = append(rows, row)
+		rows = append(rows, append(row, alarms[AlarmOf(kind)]))
 	}
 	have, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	want, err := docs.Replace(string(have), "objections", docs.Table([]string{"Objection", "`rollback`", "`whatif`", "`protect`"}, rows))
+	want, err := docs.Replace(string(have), "objections", docs.Table([]string{"Objection", "`rollback`", "`whatif`", "`protect`", "A forced restore"}, rows))
 	if err == nil && *update {
 		err = os.WriteFile(path, []byte(want), 0o644)
 	} else if want != string(have) {

@@ -40,7 +40,7 @@ func (j *judge) addGroup(pairs []forecast.Pair) {
 		if j.deletesSooner {
 			j.addUnread(f, records, hasOffsets)
 		}
-		// Offsets that may be markers have their own objection, which protect ignores.
+		// Offsets that may be markers have their own objection. It only warns of a forced restore, and a near loss must page.
 		hasOwnObjection := records.Reason == unread.MayBeMarkers && j.Asker != Protect
 		if unread.Reads(f) && !hasOwnObjection {
 			j.addForecast(f)
@@ -62,7 +62,7 @@ func (j *judge) addUnread(f *forecast.Pair, records unread.Records, hasOffsets b
 		j.Found.Add(objection.MayReturn, group)
 	case lacksCommit && isOverdue && !hasOffsets:
 		j.Found.Add(objection.Uncommitted, group)
-	case lacksCommit && isOverdue && (j.Asker != Protect || j.Covers(group)):
+	case lacksCommit && isOverdue:
 		j.Found.Add(objection.PartlyCommitted, group)
 	case mayLeaveRecords && f.Backlog.Markers == forecast.LikelyMarkers:
 		j.Found.Add(objection.RequiredAtMarkers, group)
@@ -139,6 +139,21 @@ func (j *judge) addSkips() {
 			j.Found.Add(objection.SkipInDoubt, loss.Group)
 		}
 	}
+}
+
+// WouldAlert returns the groups that would have an alert for records that they must read. forecasts are those of
+// the topic under its lower limits.
+func (p *Poll) WouldAlert(alerts *verdict.Judge, topic string, forecasts *forecast.TopicReport) (groups []string) {
+	mustRead := forecasts.Without(func(f *forecast.Pair) bool { return p.Group(f.Key.Group, topic).Records(f).Reason != unread.InUse })
+	verdicts := alerts.EvaluateWithoutPlans(verdict.Input{
+		Snapshot: p.Snapshot, Report: mustRead.Report(), Settings: p.Readers.Settings, Protected: p.Readers.Protected,
+	})
+	for i := range verdicts {
+		if v := &verdicts[i]; v.Topic == topic && v.RetentionAlerts() {
+			groups = append(groups, v.Group)
+		}
+	}
+	return groups
 }
 
 // neverJoined reports whether a group only stores commits. Its consumer may take its offsets from elsewhere.

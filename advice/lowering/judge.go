@@ -29,8 +29,6 @@ type Question struct {
 	// Habits has the past of the topic's readers, and Remarks what it says against Lower.
 	Habits  readers.Topic
 	Remarks readers.Judgement
-	// Covers reports whether a rule of the policy matches a group. It is set only for Protect.
-	Covers func(group string) bool
 	// Found has the objections that follow from the asker's own state or calculation.
 	Found objection.List
 }
@@ -53,8 +51,7 @@ func Judge(p *Poll, q Question) objection.List {
 	for _, pairs := range q.Forecasts.Groups() {
 		j.addGroup(pairs)
 	}
-	// protect goes by the offsets and skips in its own state topic.
-	if j.deletesSooner && q.Asker != Protect {
+	if j.deletesSooner {
 		j.addGroupsWithoutOffsets()
 		j.addSkips()
 	}

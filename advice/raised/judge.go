@@ -9,7 +9,6 @@ import (
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
-	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/objection"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/unread"
@@ -24,7 +23,7 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	raise.restore = Restore{Topic: r.Topic, TopicID: topic.ID, Partitions: topic.Partitions, Limits: r.rememberedLimits(), Kept: r.Kept}
 	ranges, known := settingRangesOf(topic, in.Interval)
 	if !known {
-		unreadable := objection.List{{Kind: objection.Unseen, Effect: objection.Doubts, Detail: "its config cannot be read"}}
+		unreadable := lowering.Unseen(lowering.Rollback, "its config cannot be read")
 		return raise.with(r.settle(unreadable, longestSettle, in.Report.At))
 	}
 	wayBack := r.wayBack(topic, ranges, brokerDefaults)
@@ -49,7 +48,7 @@ func (r *record) objections(in *Input, wayBack wayBack, forecasts *forecast.Topi
 		Asker: lowering.Rollback, Topic: r.Topic, Present: wayBack.present, Lower: wayBack.limits, Forecasts: forecasts,
 		Habits: habits, Remarks: habits.Judge(wayBack.limits, readers.Rollback()),
 	}
-	q.Found.Add(objection.WouldAlert, r.wouldAlert(in, forecasts)...)
+	q.Found.Add(objection.WouldAlert, in.WouldAlert(&r.oldJudge, r.Topic, forecasts)...)
 	for _, read := range in.Snapshot.Topics[r.Topic].Settings {
 		settings, _ := read.Get()
 		q.Found.AddDetails(objection.LocalLimit, topicconfig.LocalConflicts(settings, wayBack.limits)...)
@@ -66,20 +65,6 @@ func (r *record) objections(in *Input, wayBack wayBack, forecasts *forecast.Topi
 		}
 	}
 	return lowering.Judge(&in.Poll, q)
-}
-
-// wouldAlert returns the groups that would have an alert under the old limits, for records that they must read.
-func (r *record) wouldAlert(in *Input, forecasts *forecast.TopicReport) (groups []string) {
-	mustRead := forecasts.Without(func(f *forecast.Pair) bool { return in.Group(f.Key.Group, r.Topic).Records(f).Reason != unread.InUse })
-	verdicts := r.oldJudge.EvaluateWithoutPlans(verdict.Input{
-		Snapshot: in.Snapshot, Report: mustRead.Report(), Settings: in.Readers.Settings, Protected: in.Readers.Protected,
-	})
-	for i := range verdicts {
-		if v := &verdicts[i]; v.Topic == r.Topic && v.RetentionAlerts() {
-			groups = append(groups, v.Group)
-		}
-	}
-	return groups
 }
 
 // forgetReturned keeps in r.Behind only the groups whose committed offsets have vanished, and that are not exempt.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/verdict/objection"
@@ -66,7 +67,7 @@ func (r Raise) IsFor(group string, readsTopic bool) bool {
 
 // Outdated returns the raise as it is shown when the last poll failed or is too old.
 func (r Raise) Outdated() Raise {
-	return r.with(objection.List{{Kind: objection.Unseen, Effect: objection.Doubts, Detail: "the cluster cannot be read"}})
+	return r.with(lowering.Unseen(lowering.Rollback, "the cluster cannot be read"))
 }
 
 // with returns the raise with its objections, and with all that follows from them.

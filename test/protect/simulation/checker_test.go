@@ -28,6 +28,8 @@ const (
 	takeovers        = "takeovers"
 	lateRaises       = "raises after a restore"
 	lossyRestores    = "restores that lose records"
+	waits            = "steps in which only the restore is left"
+	renewals         = "waits that a new need has ended"
 	comparedPages    = "pages compared with the plain exporter"
 	recommits        = "expired offsets committed again"
 	partialRecommits = "commits of only some partitions"
@@ -73,9 +75,10 @@ type history struct {
 	overdue int // steps since its end
 	// promised is the latest end that the record has had, by the start in that record.
 	promised map[model.Instant]model.Instant
-	// lostAt is when a restore lost records, until that has paged.
-	lostAt  model.Instant
-	unpaged int // steps since then
+	// lostAt is when a restore lost records, until that has paged. If mayOnlyWarn is set, a warning suffices.
+	lostAt      model.Instant
+	mayOnlyWarn bool
+	unpaged     int // steps since then
 	// plainStart are the log starts without protect at the last foreign change.
 	plainStart []model.Offset
 	// surprisedAt is when something last happened that no forecast could know.
@@ -93,6 +96,7 @@ type write struct {
 	sentAt        model.Instant
 	at            model.Millis // when it was applied, since the epoch
 	loses         bool
+	mustPage      bool
 }
 
 // record is the part of a stored record that the invariants mention.
@@ -102,6 +106,7 @@ type record struct {
 	End     model.Instant
 	Reason  protect.Reason
 	Pending bool
+	Wait    *struct{}
 	Groups  []struct{ Name string }
 	Limits  []struct {
 		Key      topicconfig.Key
@@ -259,10 +264,11 @@ func (c *checker) checkRestore(wr *write, intent record) {
 
 // checkLoss checks that a restore which loses records has one of the three excuses.
 func (c *checker) checkLoss(wr *write, intent record) {
-	loser, p := c.loserOf(wr, intent), wr.by
-	if wr.loses = loser != nil; !wr.loses {
+	loser, mustPage := c.loserOf(wr, intent)
+	if wr.loses, wr.mustPage = loser != nil, mustPage; !wr.loses {
 		return
 	}
+	p := wr.by
 	shortest := model.Millis(0) // a rule that was removed leaves the stored end
 	if rules := c.rulesOf(p.policy, wr.topic); len(rules) > 0 {
 		shortest = c.shortestDuration(wr.topic)
@@ -291,8 +297,9 @@ func (c *checker) shortestDuration(t *sim.Topic) model.Millis {
 	return shortest
 }
 
-// loserOf returns a group whose unread records a retention check deletes only because of a restore, or nil.
-func (c *checker) loserOf(wr *write, intent record) *sim.Consumer {
+// loserOf returns a group whose unread records a retention check deletes only because of a restore, or nil. It prefers one
+// whose loss must page.
+func (c *checker) loserOf(wr *write, intent record) (loser *sim.Consumer, mustPage bool) {
 	v := wr.topic.Versions[wr.read]
 	restored := v.Overrides
 	for key, s := range wr.settings {
@@ -301,13 +308,10 @@ func (c *checker) loserOf(wr *write, intent record) *sim.Consumer {
 	for _, g := range c.w.Consumers {
 		seen := wr.by.step.groups[g]
 		protected := c.isProtected(g, wr.by.policy, intent)
-		if g.Topic != wr.topic || !protected && (!seen || c.mayLookRetired(g)) || !seen && !c.isRecorded(g, intent) || v.ID != wr.topic.Config().ID {
+		if g.Topic != wr.topic || !seen && !c.isRecorded(g, intent) || v.ID != wr.topic.Config().ID {
 			continue
 		}
 		for i, offset := range g.Offsets {
-			if !protected && !hasPosition(g, i) {
-				continue
-			}
 			log := g.Topic.Partitions[i].Log
 			start := func(overrides sim.Overrides) model.Offset {
 				return model.Decide(log.Segments(), log.Marks(), c.w.Settings(g.Topic, v, overrides), c.w.Now, model.Release{}).Start
@@ -315,12 +319,16 @@ func (c *checker) loserOf(wr *write, intent record) *sim.Consumer {
 			if c.watchOf(g).skipped {
 				offset = g.FirstUnread(i)
 			}
-			if start(restored) > max(offset, start(v.Overrides)) {
-				return g
+			if start(restored) <= max(offset, start(v.Overrides)) {
+				continue
 			}
+			if protected || !c.mayLookRetired(g) && hasPosition(g, i) {
+				return g, true
+			}
+			loser = g
 		}
 	}
-	return nil
+	return loser, false
 }
 
 // checkInput checks what a raise or an ordinary release rests on.
@@ -379,7 +387,7 @@ func (c *checker) applied(wr *write) {
 		}
 	case wr.loses:
 		c.counts[lossyRestores]++
-		h.lostAt, h.unpaged = c.w.Now, 0
+		h.lostAt, h.mayOnlyWarn, h.unpaged = c.w.Now, !wr.mustPage, 0
 	}
 	if wr.reason == protect.LowDiskSpace || wr.by.force || len(since) > 0 || c.w.Now.Sub(wr.sentAt) > latency {
 		h.surprisedAt = c.w.Now
@@ -441,6 +449,13 @@ func (c *checker) checkDuration(p *process, t *sim.Topic, active bool) {
 	}
 	stored, _ := recordOf(c.w.store.asOf(c.w.Now).values, t)
 	h.promised[stored.Start] = max(h.promised[stored.Start], stored.End)
+	if stored.Wait != nil {
+		c.counts[waits]++
+	}
+	if stored.Start > h.start && c.hasWaited(t, h.start) {
+		c.counts[renewals]++
+		h.start, h.overdue = stored.Start, 0
+	}
 	// The end is stored, so it may be that of any policy so far.
 	for _, other := range c.w.processes {
 		for _, rule := range c.rulesOf(other.policy, t) {
@@ -454,11 +469,25 @@ func (c *checker) checkDuration(p *process, t *sim.Topic, active bool) {
 	}
 }
 
+// hasWaited reports whether a topic's record has had a wait since some time.
+func (c *checker) hasWaited(t *sim.Topic, since model.Instant) bool {
+	return slices.ContainsFunc(c.w.store.history, func(past content) bool {
+		if past.at <= since {
+			return false
+		}
+		stored, _ := recordOf(past.values, t)
+		return stored.Wait != nil
+	})
+}
+
 func (c *checker) checkLossPages(p *process, t *sim.Topic, active bool) {
 	h := c.topics[t]
+	reportsLoss := func(q protect.Problem) bool {
+		return q.Topic == t.Name && (q.Critical || h.mayOnlyWarn && q.Reason == protect.Ended)
+	}
 	switch {
 	case h.lostAt == 0:
-	case slices.ContainsFunc(p.status.Problems, func(q protect.Problem) bool { return q.Topic == t.Name && q.Critical }):
+	case slices.ContainsFunc(p.status.Problems, reportsLoss):
 		h.lostAt = 0
 	case active && p.step.began > h.lostAt:
 		if h.unpaged++; h.unpaged > 1 {
@@ -485,7 +514,7 @@ func (c *checker) checkPage(p *process, g *sim.Consumer) {
 			undated := f.Position.HasExpired() && !f.IfStopped.At.IsKnown()
 			complete = complete && !f.Quality.Incomplete && !undated
 		}
-		if knows && complete && got.Risk == verdict.Retention && got.Deadline != model.Known(model.Forever) && !strings.Contains(wording.Message(got.Decision, shell.NoLogin), "protected until") {
+		if knows && complete && !c.hasUsedUpRaise(g) && got.Risk == verdict.Retention && got.Deadline != model.Known(model.Forever) && !strings.Contains(wording.Message(got.Decision, shell.NoLogin), "protected until") {
 			c.w.Logf("%s says of %s: %s", p.name, g.Group, wording.Message(got.Decision, shell.NoLogin))
 			c.fail(8, "the page for %s does not say until when it is protected", g.Group)
 		}
@@ -496,6 +525,19 @@ func (c *checker) checkPage(p *process, g *sim.Consumer) {
 	case c.w.Now.Sub(c.unpaged[g]) > c.w.Segment+c.w.Check+3*c.w.Poll:
 		c.fail(8, "%s pages without protect, and with it is %q (%s)", g.Group, got.Severity, got.Risk)
 	}
+}
+
+// hasUsedUpRaise reports whether a group lags by nearly all of the raised retention, so that no protection is left to promise.
+func (c *checker) hasUsedUpRaise(g *sim.Consumer) bool {
+	for i := range g.Offsets {
+		part := g.Topic.Partitions[i]
+		original, raised := topicconfig.LimitsOf(part.Plain.Settings()), topicconfig.LimitsOf(part.Log.Settings())
+		age, size := c.w.RetentionUsed(g, i) // These are shares of the original limits.
+		if max(age*float64(original.Age)/float64(raised.Age), size*float64(original.Size)/float64(raised.Size)) >= 0.9 {
+			return true
+		}
+	}
+	return false
 }
 
 // wouldPage reports whether the plain exporter pages for records that a group has yet to read.

@@ -85,7 +85,7 @@ func (c *checker) checkProtection(p *process, g *sim.Consumer, active bool) {
 	}
 	stored, _ := recordOf(c.w.store.asOf(c.w.Now).values, g.Topic)
 	extended := g.Topic.Config().Extended()
-	w.recorded = extended && c.isRecorded(g, stored)
+	w.recorded = extended && stored.Wait == nil && c.isRecorded(g, stored)
 	if !active || p.step.missing != (sim.Gaps{}) || h.overwritten {
 		w.by = nil
 		return

@@ -29,11 +29,11 @@ const (
 
 func TestRandomRuns(t *testing.T) {
 	wanted := []string{
-		string(protect.AtRisk), string(protect.Recovered), string(protect.DefaultRaised), string(protect.MaxDuration),
+		string(protect.AtRisk), string(protect.Recovered), string(protect.MaxDuration), waits,
 		string(protect.LowDiskSpace), string(protect.Released), takeovers, lateRaises, lossyRestores, comparedPages, overwrittenRisk, oldValueRisk,
 	}
 	if tier.IsFull() { // these are rare
-		wanted = append(wanted, recommits, pagedLosses, seenSkips)
+		wanted = append(wanted, string(protect.DefaultRaised), renewals, recommits, pagedLosses, seenSkips)
 	}
 	playSeeds(t, playRandom, wanted)
 }

@@ -49,7 +49,7 @@ var rareFields = map[string]string{
 	"raise":      "l.d n s",
 	"remembered": "b t.a t.r t.v t.w t.o.as t.o.c t.o.d t.o.f t.o.l t.o.le t.o.m t.o.o t.o.p t.o.sk t.o.ts",
 	"verdict":    "as.p as.to",
-	"topic":      "freed_bytes unsafe yielded groups.once_more groups.skip_doubts.1.rewound limits.restore_in_flight",
+	"topic":      "freed_bytes risk.why risk.cure risk.only_warns wait.recovered unsafe yielded groups.once_more groups.skip_doubts.1.rewound limits.restore_in_flight",
 	"offsets":    "groups.guarded-found.offsets.1.may_expire",
 }
 
@@ -77,12 +77,12 @@ func checkRareFields(t *testing.T, state, stateTopic []byte) {
 
 // rareRules continues the rules of the policy.
 const rareRules = `
-  - {topic: contested|doubted|flapping|found, group: guarded-.*, max_retention_ms: 14d, max_duration: 3d, release_after: 2m}
+  - {topic: contested|doubted|flapping|found|waiting, group: guarded-.*, max_retention_ms: 14d, max_duration: 3d, release_after: 2m}
   - {topic: overdue|unrolled, group: guarded-.*, max_retention_ms: 14d, max_duration: 10m}
 `
 
 func (in *incident) addRareProtection() {
-	for _, topic := range []string{"contested", "doubted", "flapping", "found", "overdue", "unrolled"} {
+	for _, topic := range []string{"contested", "doubted", "flapping", "found", "overdue", "unrolled", "waiting"} {
 		in.addTopic(topic, time.Hour)
 	}
 
@@ -107,6 +107,11 @@ func (in *incident) addRareProtection() {
 	flapping := in.stall("guarded-flapping", "flapping", 10)
 	in.at(60, func() { flapping.rate = 15 })
 	in.at(80, func() { in.timeOutNextChange("flapping") })
+
+	// A group recovers, and the restore waits for one outside the policy that has just stopped.
+	recovered := in.stall("guarded-waiting", "waiting", 10)
+	in.at(60, func() { recovered.rate = fast })
+	in.member(50, 58, "bystander", "waiting")
 
 	// No poll has seen this group run.
 	in.member(0, 5, "guarded-found", "found")
