@@ -262,25 +262,32 @@ lint() {
 	tools && in_modules "$*" "$bin/golangci-lint" run --allow-serial-runners ./...
 }
 
-# with_kubernetes COMMAND...: runs it with etcd, kube-apiserver, kubectl and helm on PATH. micromamba
-# installs pinned ones into .cache. Without micromamba, those on PATH are used.
-with_kubernetes() {
-	local pins=(etcd=3.4.16 kubernetes-server=1.34.3 kubernetes-client=1.34.3 kubernetes-helm=4.2.0)
-	local prefix program
-	prefix=$(cd .cache && pwd -P)/kubernetes
-	if [ "$(cat "$prefix/stamp" 2>/dev/null)" != "${pins[*]}" ] && command -v micromamba >/dev/null; then
+# with_programs NAME "PROGRAM..." "PIN..." COMMAND...: runs it with these programs on PATH. micromamba installs the pinned
+# packages into .cache/NAME. Without micromamba, the programs on PATH are used.
+with_programs() {
+	local programs=$2 pins=$3 prefix program
+	prefix=$(cd .cache && pwd -P)/$1
+	shift 3
+	if [ "$(cat "$prefix/stamp" 2>/dev/null)" != "$pins" ] && command -v micromamba >/dev/null; then
 		rm -rf "$prefix"
-		micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge "${pins[@]}" || return
-		echo "${pins[*]}" >"$prefix/stamp"
+		micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge $pins || return
+		echo "$pins" >"$prefix/stamp"
 	fi
 	local PATH=$prefix/bin:$PATH
-	for program in etcd kube-apiserver kube-controller-manager kubectl helm; do
+	for program in $programs; do
 		command -v "$program" >/dev/null && continue
-		echo "missing $program. Put etcd, kube-apiserver, kube-controller-manager, kubectl and helm on PATH, or micromamba, which installs: ${pins[*]}" >&2
+		echo "missing $program. Put these on PATH: $programs. Or put micromamba there, which installs: $pins" >&2
 		return 1
 	done
 	"$@"
 }
+
+with_kubernetes() {
+	with_programs kubernetes "etcd kube-apiserver kube-controller-manager kubectl helm" \
+		"etcd=3.4.16 kubernetes-server=1.34.3 kubernetes-client=1.34.3 kubernetes-helm=4.2.0" "$@"
+}
+
+with_opentofu() { with_programs opentofu tofu opentofu=1.11.5 "$@"; }
 
 # grafana_packages installs Grafana's pinned npm packages into .cache when their pins have changed.
 grafana_packages() {

@@ -13,7 +13,7 @@ import (
 const secret = "hunter2"
 
 // fixtures has the proposals of the plans in testdata, where TYPE stands for the type. The plans are imitations: they have
-// the shape that test/inputs/opentofu confirms, and the attributes that the providers document.
+// the shape that test/inputs/pipelines confirms, and the attributes that the providers document.
 var fixtures = map[string]string{
 	"kafka_topic":           "orders cleanup.policy=delete segment.ms=3600000 ... by TYPE.orders; refunds retention.ms=9223372036854775807 ...",
 	"confluent_kafka_topic": "orders cleanup.policy=delete retention.ms=default segment.ms=3600000 by TYPE.orders; refunds retention.ms=9223372036854775807",
