@@ -38,7 +38,10 @@ type resource struct {
 
 func (r *reader) readResource(kind string, root *yaml.Node) error {
 	if kind != "KafkaTopic" && kind != "KafkaTopicList" && kind != "List" {
-		r.otherKinds = append(r.otherKinds, input.Name(kind))
+		if isMisspelled := input.Name(kind) != kind || input.Closest(kind, []string{"KafkaTopic"}) != ""; isMisspelled {
+			return fmt.Errorf("line %d: unknown kind %s; did you mean KafkaTopic?", root.Line, input.Name(kind))
+		}
+		r.otherKinds = append(r.otherKinds, kind)
 		return nil
 	}
 	var m manifest

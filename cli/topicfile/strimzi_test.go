@@ -70,9 +70,11 @@ func TestStrimziResources(t *testing.T) { checkReadings(t, strimziFiles) }
 func TestStrimziErrors(t *testing.T) {
 	const koperator = "apiVersion: kafka.banzaicloud.io/v1alpha1\nkind: KafkaTopic\nmetadata: {name: a}\nspec: {name: orders, config: {retention.ms: '1000'}}"
 	checkErrors(t, map[string]string{
-		koperator:                               "API group kafka.banzaicloud.io",
-		listOf(koperator):                       "API group kafka.banzaicloud.io",
-		"kind: KafkaTopic":                      "metadata.name",
+		koperator:                             "API group kafka.banzaicloud.io",
+		listOf(koperator):                     "API group kafka.banzaicloud.io",
+		"kind: KafkaTopic":                    "metadata.name",
+		documents(orders, "kind: kafkatopic"): "line 10: unknown kind kafkatopic; did you mean KafkaTopic?",
+		documents(orders, "kind: ＫａｆｋａＴｏｐｉｃ"): "did you mean KafkaTopic?",
 		"kind: KafkaUser":                       "the input lists no topic",
 		"kind: List\nitems: []":                 "the input lists no topic",
 		orders + "  config: {}":                 "already defined at line 7",

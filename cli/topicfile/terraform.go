@@ -135,12 +135,15 @@ func (r *reader) readTopicChange(kind topicType, c resourceChange, updates, dele
 			return err
 		}
 	}
-	if unknown != "" {
+	switch unknown { // The cluster may already have the topic that the plan creates.
+	case "":
+		return r.propose(advice.Proposal{Topic: after.topic}, kind.configsOf(topicState{}, after), place)
+	case kind.name:
 		r.notJudged = append(r.notJudged, c.Address)
 		return nil
 	}
-	// The cluster may already have the topic that the plan creates.
-	return r.propose(advice.Proposal{Topic: after.topic}, kind.configsOf(topicState{}, after), place)
+	r.unknownConfigs = append(r.unknownConfigs, c.Address)
+	return r.propose(advice.Proposal{Topic: after.topic, Deletes: true}, nil, place)
 }
 
 // isTopic reports whether a resource of any provider stands for a Kafka topic.

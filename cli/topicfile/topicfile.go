@@ -64,7 +64,7 @@ type reader struct {
 	cluster, clusterAddress string
 
 	// These names are for the notes.
-	otherKinds, otherConfigs, unmanaged, gone, notJudged []string
+	otherKinds, otherConfigs, unmanaged, gone, notJudged, unknownConfigs []string
 }
 
 func (r *reader) readFiles(paths []string, stdin io.Reader) (err error) {
@@ -117,6 +117,7 @@ func (r *reader) notes() (notes []string) {
 	note(r.unmanaged, "skipped the topics that Strimzi does not manage")
 	note(r.otherKinds, "skipped "+human.Count(len(r.otherKinds), "resource")+" of another kind")
 	note(r.notJudged, "did not judge "+human.Count(len(r.notJudged), "changed resource"))
+	note(r.unknownConfigs, "a config of these new resources is known only after apply, so a topic that already exists counts as deleted")
 	note(r.otherConfigs, "skipped the configs that whatif does not evaluate")
 	return notes
 }

@@ -180,7 +180,7 @@ func FuzzRead(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		for _, before := range [][]string{nil, before} {
 			proposals, notes, err := topicfile.Read([]string{"-"}, before, strings.NewReader(text))
-			if err != nil && len(proposals) > 0 || len(notes) > 5 || strings.ContainsAny(fmt.Sprint(notes, err), "\n\x1b") {
+			if err != nil && len(proposals) > 0 || len(notes) > 6 || strings.ContainsAny(fmt.Sprint(notes, err), "\n\x1b") {
 				t.Errorf("have %v, %q, %q", proposals, notes, err)
 			}
 			for i, p := range proposals {

@@ -144,7 +144,10 @@ func TestRemovedConfigsReturnToDynamicDefaults(t *testing.T) {
 
 	c.Must(c.AlterTopic(ctx, name, map[string]string{"retention.ms": "86400000", "cleanup.policy": "compact"}))
 	withoutPolicy := kafkaTopic(name, "retention.ms: 86400000")
-	g.exporter.AwaitPolls(t, 3)
+	wait.Until(t, waitTimeout, "the exporter to read the new policy", func() bool {
+		configs, _ := g.exporter.Get("/api/v1/configs")
+		return strings.Contains(string(configs), `"compact"`)
+	})
 	g.wantSafe(withoutPolicy)
 	setDefault("log.cleanup.policy", "delete")
 	g.wantLoss(withoutPolicy)
