@@ -224,3 +224,16 @@ func TestAnAcceptedLossClearsNothingElse(t *testing.T) {
 		}
 	}
 }
+
+func TestTheGroupWhoseIDIsEmptyIsLikeAnyOther(t *testing.T) {
+	for _, g := range []Group{subscribed("", "orders"), rebalancing(""), {Pending: map[string]bool{"orders": true}}} {
+		w := newRaisedWorld()
+		w.groups = append(w.groups, g)
+		if _, text := w.run(t, Scope{}); !strings.Contains(text, "add --accept-loss=''.") || len(w.writes) > 0 {
+			t.Errorf("%+v gives the writes %v: %s", g, w.writes, text)
+		}
+		if result, text := w.run(t, Scope{AcceptLoss: []string{""}}); result.Exit() != execute.ExitDone || len(result.Topics[0].GivesUp) != 1 {
+			t.Errorf("%+v gives exit code %d with the flag: %s", g, result.Exit(), text)
+		}
+	}
+}
