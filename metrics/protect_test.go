@@ -128,18 +128,16 @@ func TestProblemLeavesItsResetToTheStatusPage(t *testing.T) {
 	exportertest.Has(t, page, alertSeries("ProtectFailing", "", "Restore them. The steps are on its status page.", "", "offsets_expired", "warning", "orders"))
 }
 
-func TestRaisedEndsWithItsWholeCommand(t *testing.T) {
+func TestRaisedEndsWithTheDryRunOfItsTopic(t *testing.T) {
 	v := protectedView(t, nil, 0)
 	v.Raises = []raised.Raise{
-		{Topic: "a", Message: "Not yet."},
-		{Topic: "b", Safe: true, Message: "Restore it:", Sentences: "Restore it.", Command: shell.Text("kafka-configs.sh --alter")},
-		{Topic: "c", Safe: true, Message: "Restore it:", Sentences: "Restore it.", Command: shell.Text(strings.Repeat("x", 990))},
+		{Topic: "a", Message: "Not yet.", Sentences: "Not yet."},
+		{Topic: "b", Safe: true, Message: "It is safe:", Sentences: "It is safe.", Command: shell.Text("kafka-configs.sh --alter")},
 	}
-	const notice = "Restore it. Run this and do what it says:\nkafka-retention-exporter rollback --kafka.brokers=\"$BOOTSTRAP\"\nOr use Kafka's tool, which checks nothing:"
+	const dryRun = "\nkafka-retention-exporter rollback --kafka.brokers=\"$BOOTSTRAP\" --topic="
 	exportertest.Has(t, encode(t, v, metrics.Options{}),
-		alertSeries("Raised", "", "Not yet.", "", "unsafe", "info", "a"),
-		alertSeries("Raised", "", notice+" kafka-configs.sh --alter", "", "safe", "info", "b"),
-		alertSeries("Raised", "", notice+" ... The rest is on the status page.", "", "safe", "info", "c"))
+		alertSeries("Raised", "", "Not yet. To ask again, run this:"+dryRun+"a", "", "unsafe", "info", "a"),
+		alertSeries("Raised", "", "It is safe. To undo the raise, run this and do what it says:"+dryRun+"b", "", "safe", "info", "b"))
 }
 
 func TestRepeatedAndOversizedInputGivesValidSeries(t *testing.T) {

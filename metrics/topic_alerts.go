@@ -19,7 +19,7 @@ type topicAlert struct {
 func (a topicAlert) addTo(out sampleSet) {
 	out.add(verdictAlert, math.Inf(1), out.labels(
 		"alert", a.name, "consumergroup", view.LabelValue(a.group), "topic", view.LabelValue(a.topic), "severity", string(a.severity),
-		"owner", view.LabelValue(a.owner), "status", "", "reason", a.reason, "message", messageLabel(a.message, "")))
+		"owner", view.LabelValue(a.owner), "status", "", "reason", a.reason, "message", messageLabel(a.message)))
 }
 
 func addRaises(out sampleSet, v *view.View) {
@@ -33,17 +33,16 @@ func addRaises(out sampleSet, v *view.View) {
 		if r.Safe {
 			reason = "safe"
 		}
-		notice := r.Notice(wording.RollbackCommand("", v.Address).Line().For(v.Login()))
-		topicAlert{name: "Raised", topic: r.Topic, severity: alertconfig.Info, reason: reason, message: messageLabel(notice, r.Command.For(v.Login()))}.addTo(out)
+		topicAlert{name: "Raised", topic: r.Topic, severity: alertconfig.Info, reason: reason, message: r.Notice(v.Address, v.Login())}.addTo(out)
 	}
 }
 
-// messageLabel joins a text and its command into valid UTF-8 of at most wording.MaxMessage bytes. It never cuts the command.
-func messageLabel(text, command string) string {
-	if whole := strings.ToValidUTF8(strings.TrimSpace(text+" "+command), "?"); len(whole) <= wording.MaxMessage {
-		return whole
+// messageLabel returns a text as valid UTF-8 of at most wording.MaxMessage bytes.
+func messageLabel(text string) string {
+	text = strings.ToValidUTF8(strings.TrimSpace(text), "?")
+	if len(text) <= wording.MaxMessage {
+		return text
 	}
 	const ending = " ... The rest is on the status page."
-	text = strings.ToValidUTF8(text, "?")
-	return strings.ToValidUTF8(text[:min(len(text), wording.MaxMessage-len(ending))], "") + ending
+	return strings.ToValidUTF8(text[:wording.MaxMessage-len(ending)], "") + ending
 }

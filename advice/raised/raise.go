@@ -27,7 +27,7 @@ type Raise struct {
 	// Message describes the raise in whole sentences, and changes only when the facts do. It ends with a colon if there
 	// is a Command.
 	Message string
-	// Sentences is Message with a full stop in place of that colon. It is empty unless Safe is set.
+	// Sentences is Message without any command, and ends with a full stop.
 	Sentences string
 	// Command is a shell command that restores the old retention. Strimzi makes the same change through the topic's
 	// KafkaTopic resource. Both are empty unless Safe is set.
@@ -51,13 +51,19 @@ const (
 	namesInRefusal = 20
 )
 
-// Notice returns the text of the raise's alert, which ends with a colon if there is a Command. rollbackCommand is the
-// dry run of the command rollback.
-func (r Raise) Notice(rollbackCommand string) string {
-	if !r.Safe {
-		return r.Message
+// Notice returns the message of the raise's alert. It may be read hours later, so its only command is the dry run of rollback.
+// from is the exporter's address.
+func (r Raise) Notice(from string, login shell.Login) string {
+	dryRun := wording.RollbackCommand("", from).Line().For(login) + " --topic=" + human.ShellWord(r.Topic)
+	ending := " To ask again, run this:\n" + dryRun
+	if r.Safe {
+		ending = " To undo the raise, run this and do what it says:\n" + dryRun
 	}
-	return r.Sentences + " Run this and do what it says:\n" + rollbackCommand + "\nOr use Kafka's tool, which checks nothing:"
+	notice := r.Sentences + ending
+	if len(notice) > wording.MaxMessage {
+		return r.change + " The status page says whether a rollback is safe." + ending
+	}
+	return notice
 }
 
 // IsFor reports whether the topic was raised for a group. If that is unknown, it goes by whether the group reads the topic.
@@ -73,13 +79,17 @@ func (r Raise) Outdated() Raise {
 // with returns the raise with its objections, and with all that follows from them.
 func (r Raise) with(all objection.List) Raise {
 	r.Objections, r.Safe = all, all.Allows()
-	r.Settling, r.Unknown, r.Command, r.Strimzi, r.Caution, r.Sentences = false, false, shell.Line{}, "", "", ""
+	r.Settling, r.Unknown, r.Command, r.Strimzi, r.Caution = false, false, shell.Line{}, "", ""
 	if !r.Safe {
 		first := all.Blocking()[0]
 		r.Settling, r.Unknown = first.Kind == objection.Settling, first.Effect == objection.Doubts
 		r.Message = r.change + " " + r.refusal(all, namesInNotice)
 		if r.Settling {
-			r.Message = r.change + " A rollback would lose no records now. The command follows if that lasts."
+			r.Message = r.change + " A rollback would lose no records now. It becomes safe if that lasts, so keep the raise until then."
+		}
+		r.Sentences = r.Message
+		if sentences, hasWhatIf := strings.CutSuffix(r.Message, ": "+r.whatIf); hasWhatIf {
+			r.Sentences = sentences + "."
 		}
 		return r
 	}
@@ -116,7 +126,7 @@ func (r Raise) refusal(all objection.List, maxNames int) string {
 	}
 	if foremost[0].Kind == objection.OnlyPart {
 		sentences = append(sentences, "Keep the raise if a job pauses for longer than the old retention.",
-			"Otherwise, once no group has an alert on the topic, ask the whole cluster: "+r.whatIf)
+			"If none does, wait until no group has an alert on the topic, and ask the whole cluster: "+r.whatIf)
 	}
 	return strings.Join(sentences, " ")
 }

@@ -451,17 +451,3 @@ func TestARollbackIsNoUndoneRaise(t *testing.T) {
 		t.Errorf("got %v and %v", c.tracker.Undone(), c.tracker.EndedRaises())
 	}
 }
-
-func TestTheAlertOffersRollbackOnlyIfThatWouldRestore(t *testing.T) {
-	c := atRisk(t)
-	c.setAge(2 * day)
-	c.recover(inherit)
-	if notice := c.raises[0].Notice("ROLLBACK"); !strings.Contains(notice, "\nROLLBACK\n") {
-		t.Errorf("the notice is %q", notice)
-	}
-	c.stopped["audit"] = c.end() - 10
-	c.want("", "the consumers of group audit are stopped or stalled")
-	if notice := c.raises[0].Notice("ROLLBACK"); strings.Contains(notice, "ROLLBACK") || !strings.Contains(notice, "group audit") {
-		t.Errorf("the notice is %q", notice)
-	}
-}

@@ -3,10 +3,12 @@ package player
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/rollback"
@@ -51,6 +53,9 @@ func (s *Story) checkNoticesAgree() {
 }
 
 func (s *Story) compareNotice(raise raised.Raise) error {
+	if notice := raise.Notice("", shell.NoLogin); writingCommand.MatchString(notice) || !strings.HasSuffix(notice, "--topic="+raise.Topic) {
+		return fmt.Errorf("its alert must have no command but the dry run of rollback: %s", notice)
+	}
 	dryRun := s.previewRollback(rollback.Scope{Topics: model.Selection{raise.Topic}})
 	if len(dryRun.Topics) != 1 {
 		return fmt.Errorf("rollback does not list the topic: %v", dryRun.Errors)
@@ -78,8 +83,10 @@ func (s *Story) compareNotice(raise raised.Raise) error {
 	return nil
 }
 
-// hasLoweringCommand reports whether a notice has Kafka's command, a patch for Strimzi, or a rollback that is no dry run.
+// writingCommand matches Kafka's tools, a value to set, and a rollback that is no dry run.
+var writingCommand = regexp.MustCompile(`kafka-[a-z-]+\.sh|retention\.(ms|bytes)=|--execute`)
+
+// hasLoweringCommand reports whether a raise has Kafka's command or a patch for Strimzi.
 func hasLoweringCommand(raise raised.Raise) bool {
-	text := raise.Notice("")
-	return !raise.Command.IsEmpty() || raise.Strimzi != "" || strings.Contains(text, "kafka-configs") || strings.Contains(text, "--execute")
+	return !raise.Command.IsEmpty() || raise.Strimzi != "" || strings.Contains(raise.Message, "kafka-configs") || strings.Contains(raise.Message, "--execute")
 }

@@ -29,13 +29,13 @@ func aQuickCureGetsItsRollback(t *testing.T, p programs) {
 
 	page := d.expect(pager, d.began, 8*time.Minute, stopped, "lose records of orders")
 	raised := time.Now()
-	d.run(page.commandFor(t, "--entity-name orders"))
+	d.obey(page)
 	orders.join(stopped, latest(), 0)
 
 	// The next digest about a raise would come an hour later.
 	notice := d.expect(digest, raised, 14*time.Minute, "Topic orders", "The old retention is safe again")
-	if rollback := notice.commandFor(t, "--entity-name orders"); !strings.Contains(rollback, "retention.ms="+strconv.FormatInt(kept.Milliseconds(), 10)) {
-		t.Errorf("the command does not restore %v: %s", kept, rollback)
+	if output := wantPlannedRollback(t, d.shell(), notice.Text, "orders"); !strings.Contains(output, " 50m ") {
+		t.Errorf("the rollback does not restore %v:\n%s", kept, output)
 	}
 }
 

@@ -104,13 +104,15 @@ func raiseAndRollBack(v *victim) {
 
 	var command string
 	if v.deployment.seesPart {
-		_, whatIf, _ := strings.Cut(v.awaitMessage("Raised", "ask the whole cluster: "), "ask the whole cluster: ")
+		rollbackOf(v.t, v.awaitMessage("Raised", "ask the whole cluster"), v.name)
+		_, whatIf, _ := strings.Cut(v.awaitRaise("ask the whole cluster: ").Message, "ask the whole cluster: ")
 		v.awaitRead(v.name)
 		v.in.shell().Paste(v.t, whatIf)
 		_, entry, _ := strings.Cut(whatIf, "--set=")
 		command = `kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --topic ` + v.name + " --add-config " + entry
 	} else {
-		command = configCommand.FindString(v.awaitMessage("Raised", "safe again"))
+		wantPlannedRollback(v.t, v.in.shell(), v.awaitMessage("Raised", "safe again"), v.name)
+		command = v.awaitRaise("safe again").Command
 	}
 	v.paste(command)
 	harness.Await(v.t, "the old retention is back", func() bool {
