@@ -95,6 +95,10 @@ func (out *Outcome) assumptions(q Question, logs []changedLog) (notes []Caveat) 
 	if logs[0].changesTimestamps() {
 		notes = append(notes, caveatsOf("timestamp_type", "new records are assumed to be as old by the new timestamp type as by the present one")...)
 	}
+	if l := logs[0]; l.Settings.Policy == model.PolicyCompact && l.tightened() {
+		const text = "the topic would no longer keep the last record of every key, so a consumer that reads it again from the start would miss keys"
+		notes = append(notes, caveatsOf("keys_deleted", text)...)
+	}
 	if out.IsHarmless || !slices.ContainsFunc(logs, changedLog.expiresSooner) {
 		return notes
 	}

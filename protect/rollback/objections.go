@@ -80,7 +80,7 @@ func (all *objections) refusal() (refusal string, mayPass bool) {
 
 func groupList(names []string) string {
 	if names = sortedSet(names); len(names) == 1 {
-		return "group " + names[0]
+		return "group " + human.Name(names[0])
 	}
 	return "groups " + execute.List(names)
 }

@@ -143,7 +143,9 @@ func TestTables(t *testing.T) {
 		"check": {func(b *strings.Builder) error { return check.Table(b) }, []string{
 			"2023-11-14 22:13:21.123", "late", "orders/3", "at risk", "size", "cannot tell: new orders/3: no commit", "orders: uncovered", "fix: first", "or:  second",
 		}},
-		"whatif": {func(b *strings.Builder) error { return answers.NewWhatIf([]advice.Outcome{outcome()}, 2, false).Table(b) }, []string{
+		"whatif": {func(b *strings.Builder) error {
+			return answers.NewWhatIf([]advice.Outcome{outcome()}, 2, false).Table(b)
+		}, []string{
 			"orders with retention.ms=1000", "10 -> 50", "size+time", "12000 bytes of disk are freed", "2023-11-14 22:14:20.123", "20 to 49", "Safe: healthy", "2 x the largest lag (3600 ms, late): retention.ms=7200 (about 7s), retention.bytes=unknown",
 		}},
 		"healthy check": {func(b *strings.Builder) error {
