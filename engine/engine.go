@@ -174,6 +174,7 @@ func (e *Engine) rules(readers unread.Requirements, lastOffsets []predictor.Last
 	rules := predictor.Rules{
 		IsRequired:       readers.IsRequired,
 		IsExempt:         readers.IsExempt,
+		IsToolGroup:      unread.IsToolGroup,
 		IsVisitor:        e.judge.IsVisitor, // Only Observe calls it and IsAtRisk, in the goroutine of Step.
 		StartsAtEarliest: readers.Settings.StartsAtEarliest,
 		ResetDuration:    readers.Settings.ResetDuration,

@@ -208,9 +208,11 @@ func TestADeletionAfterAnExpiryMovesNoCounter(t *testing.T) {
 }
 
 func TestAnExpiredGroupIsForgotten(t *testing.T) {
-	for isVisitor, days := range map[bool]int{true: 7, false: 30} {
+	type kind struct{ isVisitor, hasGeneratedID bool }
+	for k, days := range map[kind]int{{true, true}: 7, {true, false}: 30, {false, true}: 30, {false, false}: 30} {
 		s := longLog(t)
-		s.rules.IsVisitor = func(string, string) bool { return isVisitor }
+		s.rules.IsVisitor = func(string, string) bool { return k.isVisitor }
+		s.rules.IsToolGroup = func(string) bool { return k.hasGeneratedID }
 		expire(s, 100)
 		for range days - 1 {
 			s.pollAfter(day)

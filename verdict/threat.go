@@ -154,8 +154,8 @@ func threatOf(r *risks, c *condition) Threat {
 		}
 		t.Jump.Warns = slices.ContainsFunc(r.conditions, func(c condition) bool { return c.id == skippedWarning() })
 	case Lost:
-		// FirstUnread is known only for a group that must read the topic, and Committed is the committed offset.
-		if c.pair.Position.FirstUnread.IsKnown() && !c.pair.Position.IsCommitted() {
+		isAssumed := c.pair.Position.FirstUnread.IsKnown() && !c.pair.Position.IsCommitted()
+		if isAssumed || c.pair.Quality.Reason == model.Known(forecast.NoCommit) {
 			t.Uncommitted = []int32{c.pair.Key.Partition}
 		}
 	default: // The other risks have no figures.
@@ -312,7 +312,7 @@ func jumpOf(s *situation) *Jump {
 			jump.Readable = model.Sum(jump.Readable, readable.Len())
 			jump.FellShort = jump.FellShort || skip.State == losses.SkipRewoundShort
 			jump.BeyondEnd = jump.BeyondEnd || loss.BeyondEnd
-			jump.OnAddedPartition = jump.OnAddedPartition || loss.AddedAfter != 0
+			jump.OnAddedPartition = jump.OnAddedPartition || loss.AddedAt != 0
 			jump.Overshot = jump.Overshot || loss.Overshot
 			jump.AfterExpiry = jump.AfterExpiry || loss.Expired
 			jump.Unwatched = jump.Unwatched && skip.State == losses.SkipUnwatched

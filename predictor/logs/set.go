@@ -31,6 +31,8 @@ type Set struct {
 	// saved has the checkpoints from the state file and those of deleted topics, until a poll finds their partitions.
 	saved   map[model.PartitionKey]checkpoint.Partition
 	lookups lookupQueue
+	// previousStarts has the result of PreviousStart for the logs whose start may have risen in the last poll.
+	previousStarts map[*Partition]model.Offset
 
 	// All partitions share the following fields.
 	timings  checktime.Brokers
@@ -84,6 +86,12 @@ func (ls *Set) Topic(name string) []*Partition { return ls.partitions.Topic(name
 // All returns the partitions in key order.
 func (ls *Set) All() []*Partition { return ls.partitions.All() }
 
+// PreviousStart returns a partition's log start offset before the last poll, or the present one if that is unknown.
+func (ls *Set) PreviousStart(part *Partition) model.Offset {
+	start, isKnown := ls.previousStarts[part]
+	return model.MaybeOf(start, isKnown).Or(part.State.Log().Start())
+}
+
 // Order returns the ranks of the partitions.
 func (ls *Set) Order() *Order { return ls.order }
 
@@ -96,7 +104,7 @@ func (ls *Set) Auditor() *audit.Auditor { return ls.auditor }
 // Observe updates the partitions with one poll. It removes those that the poll lacks, and returns them.
 func (ls *Set) Observe(s *model.Snapshot) (removed map[model.PartitionKey]*Partition) {
 	previous := ls.snapshot
-	ls.snapshot = s
+	ls.snapshot, ls.previousStarts = s, map[*Partition]model.Offset{}
 	ls.lookups.forgetPlan()
 	ls.settings.Trim(len(s.Topics))
 	ls.observePartitions(s, previous)
@@ -150,6 +158,9 @@ func (ls *Set) observePartitions(s, previous *model.Snapshot) {
 		known++
 		if start, _ := polled.LogStart.Get(); start > part.State.Log().Start() {
 			advanced = append(advanced, part)
+			if before, isKnown := part.State.Log().StartRead().Get(); isKnown {
+				ls.previousStarts[part] = before
+			}
 		} else {
 			ls.observePartition(part, &polled, previous)
 		}
@@ -198,6 +209,7 @@ func (ls *Set) restorePartition(part *Partition, polled *model.Partition) {
 	upgradePartition(&saved)
 	sameTopic := part.State.Restore(&saved, polled)
 	if sameTopic {
+		ls.previousStarts[part] = saved.Start
 		part.errors.Restore(&saved)
 	}
 	if _, hasEnd := polled.End.Get(); hasEnd || !sameTopic {

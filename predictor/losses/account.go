@@ -42,7 +42,7 @@ const (
 	NoDoubt             Doubt = ""
 	DoubtTopicDeleted   Doubt = "topic_deleted"       // The group kept up until its topic was deleted.
 	DoubtUnwatched      Doubt = "unwatched"           // The group may have caught up while no exporter watched it.
-	DoubtNeverCommitted Doubt = "never_committed"     // The group has never committed on the topic, and may read without commits.
+	DoubtNeverCommitted Doubt = "never_committed"     // The group had no commit on the partition, and may not have missed them.
 	DoubtMarkers        Doubt = "transaction_markers" // The few offsets may have been transaction markers or aborted records.
 	DoubtReadOrSkipped  Doubt = "read_or_skipped"     // Only the consumer's auto.offset.reset shows which.
 	DoubtResetUnproven  Doubt = "reset_unproven"      // The consumer may have ignored a tool's reset to the log start.

@@ -85,7 +85,7 @@ func (r *Record) extend(later *Record) {
 	r.Skipped, r.JumpedTo, r.DoubtedAt = later.Skipped, later.JumpedTo, later.DoubtedAt
 	r.MaybeRead, r.Unwatched = later.MaybeRead, later.Unwatched
 	r.AutoReset, r.Unsuspected, r.BeyondEnd = later.AutoReset, later.Unsuspected, later.BeyondEnd
-	r.StartUnseen, r.Overshot, r.AddedAfter = later.StartUnseen, later.Overshot, later.AddedAfter
+	r.StartUnseen, r.Overshot, r.AddedAt = later.StartUnseen, later.Overshot, later.AddedAt
 	r.Expired = r.Expired || later.Expired
 	r.Early = r.Early || later.Early
 	r.TopicDeleted = later.TopicDeleted

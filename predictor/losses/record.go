@@ -63,15 +63,16 @@ type Record struct {
 	// been running all the time. The range never pages, and AutoReset is true only if the commit shows that nothing was read,
 	// or the consumer had no offset.
 	StartUnseen bool `json:"su,omitempty"`
-	// AddedAfter is set, together with StartUnseen, if a running consumer has found an added partition, and has then committed at
-	// its end. It is a time before the partition's creation.
-	AddedAfter model.Instant `json:"aa,omitempty"`
+	// AddedAt is set, together with StartUnseen, if a running consumer has found an added partition, and has then committed at
+	// its end. It is about when the partition was created.
+	AddedAt model.Instant `json:"aa,omitempty"`
 	// MayBeMarkers is true if the few deleted offsets may have been transaction markers or aborted records. Lost is then 0.
 	MayBeMarkers bool `json:"mm,omitempty"`
 	// TopicDeleted is true if the offsets were deleted together with their topic. Lost is then 0 if the group has
 	// probably read them all.
 	TopicDeleted bool `json:"td,omitempty"`
-	// NeverCommitted is true if the group has never committed on the topic. It may have read the offsets, so Lost is 0.
+	// NeverCommitted is true if the group had never committed on the partition. It may have read the offsets, or may not need them,
+	// so Lost is 0.
 	NeverCommitted bool `json:"nc,omitempty"`
 	// Early is true if some of the offsets were not due under the topic's retention, as after DeleteRecords.
 	Early bool `json:"ea,omitempty"`

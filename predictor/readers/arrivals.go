@@ -26,6 +26,7 @@ func (rs *Set) observeArrivals(previous *model.Snapshot) {
 			byTopic[reader.Topic] = rs.arrivalsOn(reader.Topic, previous)
 		}
 		rs.observeArrivalsFor(reader, byTopic[reader.Topic], previous)
+		rs.followOlderRecords(reader)
 	}
 }
 

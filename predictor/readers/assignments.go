@@ -6,13 +6,14 @@ import "kafka-retention-exporter/model"
 // committing there, while they do commit elsewhere, the client is of the second kind. Its first commit there then follows a
 // record, even if it sends no leader epoch that shows so.
 
-// observeAssignments notes which partitions were assigned to the groups that have just committed on only some of them. It must run
-// after the pairs have been updated. previous is nil at the first poll.
+// observeAssignments notes which partitions were assigned to the groups that have just committed on only some of them, and whether
+// they have read older records. It must run after the pairs have been updated. previous is nil at the first poll.
 func (rs *Set) observeAssignments(previous *model.Snapshot) {
 	if previous == nil {
 		return
 	}
 	for _, reader := range rs.partlyCommitted {
+		rs.observeOlderReads(reader, previous)
 		if !rs.groups.HasRunSinceLastPoll(reader.Group) {
 			continue
 		}

@@ -32,6 +32,7 @@ func (rs *Set) observeDeletedTopics(s *model.Snapshot, removed map[model.Partiti
 		})
 	}
 	rs.saved.trimDeleted(s.At, rs.poll, rs.logs.ForgetDeleted)
+	rs.saved.trimDeletedOffsets(s)
 }
 
 // rememberTopic notes that a group has read a topic, when a poll first lacks its offset. The pair may not outlast the offset.

@@ -6,6 +6,7 @@
 //
 //	set.go, store.go            the readers, and their committed offsets
 //	arrivals.go, uncommitted.go where a group should begin on a partition without a commit
+//	older.go                    the records before that, if the group has read such records elsewhere
 //	vanished.go, expired.go     whether a missing offset has expired or was deleted, and what is lost after an expiry
 //	remembered.go               how a group's offsets get into package remembered, and back when it returns
 //	deletedtopics.go            what is lost with a topic that was deleted and created again

@@ -60,7 +60,7 @@ func (rs *Set) recordLosses(key model.PairKey, g *model.Group, found []pairstate
 			r.AutoReset = loss.AutoReset
 			r.BeyondEnd, r.Overshot = loss.Why.WasBeyondEnd(), loss.Why == pairstate.Overshot
 			r.Unsuspected = loss.Unsuspected // If a detector has found the same skip, add keeps that one instead.
-			r.StartUnseen, r.AddedAfter = loss.StartUnseen, loss.AddedAfter
+			r.StartUnseen, r.AddedAt = loss.StartUnseen, loss.AddedAt
 		}
 		if loss.AfterToolReset {
 			r.DoubtedAt = loss.At
@@ -93,9 +93,14 @@ func (rs *Set) Losses(now model.Instant) []losses.Record {
 // reportLoss returns a copy of a record with the fields that only a Report has. It also tightens the stored timestamps, and
 // notes whether the record is closed.
 func (rs *Set) reportLoss(stored *losses.Record, now model.Instant) losses.Record {
-	stored.ReadByOverride = stored.IsExplainedByEarliest() && rs.startsAtEarliest(stored.Key().Reader()) || rs.isReadByDuration(stored)
+	part := rs.partitionOf(stored.Key(), stored.TopicID)
+	if part != nil && stored.AddedAt != 0 && stored.FromTime == 0 {
+		firstTimestamp, _ := part.State.Log().Times().Newest(stored.Deleted.From)
+		stored.FromTime = firstTimestamp.Or(0)
+	}
+	stored.ReadByOverride = stored.IsExplainedByEarliest() && (rs.startsAtEarliest(stored.Key().Reader()) || rs.isReadByDuration(stored))
 	r := *stored
-	if part := rs.partitionOf(r.Key(), r.TopicID); part != nil {
+	if part != nil {
 		rs.compareWithLog(&r, part, now)
 		r.AtGap, r.Unfollowed = rs.standingOf(stored, part.State.Log())
 	} else if rs.isWatchedElsewhere(&r) && now.Sub(r.Updated) <= losses.MaxAge {
@@ -109,9 +114,14 @@ func (rs *Set) reportLoss(stored *losses.Record, now model.Instant) losses.Recor
 	return r
 }
 
-// isReadByDuration reports whether a group has found an added partition so soon that its auto.offset.reset covers all records there.
+// isReadByDuration reports whether a group with auto.offset.reset=by_duration has begun an added partition at its first record.
+// Such a consumer begins at the first record whose timestamp is within the duration, whenever that record arrived.
 func (rs *Set) isReadByDuration(r *losses.Record) bool {
-	return r.AddedAfter != 0 && rs.rules.ResetDuration != nil && r.At.Sub(r.AddedAfter) <= rs.rules.ResetDuration(r.Group, r.Topic)
+	if r.AddedAt == 0 || r.FromTime == 0 || rs.rules.ResetDuration == nil {
+		return false
+	}
+	duration := rs.rules.ResetDuration(r.Group, r.Topic)
+	return duration > 0 && r.At.Sub(r.FromTime) <= duration
 }
 
 // isWatchedElsewhere reports whether a partition that was not polled still exists, as when its leader has left a sidecar.
@@ -180,6 +190,9 @@ func (rs *Set) standingOf(r *losses.Record, log *history.Log) (atGap, unfollowed
 	}
 	if t := rs.remembered.Topic(r.Group, r.Topic); t != nil {
 		return rs.standingOfRemembered(r, t)
+	}
+	if r.NeverCommitted && rs.hasOffsetOn(key.Reader()) && !rs.snapshot.Groups[r.Group].Offsets.Has(key.PartitionKey) {
+		return true, false // The group has yet to begin the partition.
 	}
 	pair := rs.pairs.get(key)
 	if pair == nil {

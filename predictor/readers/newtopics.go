@@ -106,11 +106,16 @@ func (rs *Set) awaitsFirstOnNewTopic(reader model.ReaderKey) bool {
 // listDeletedInDoubt lists what retention has newly deleted after a pair's assumed offset.
 func (rs *Set) listDeletedInDoubt(key model.PairKey, pair *pairstate.Pair, part *logs.Partition) {
 	for _, loss := range pair.DeletedInDoubt(&part.State, rs.losses.RecordedUpTo(key, part.State.ID()), rs.snapshot.At) {
-		rs.losses.Add(losses.Record{
-			Group: key.Group, Topic: key.Topic, Partition: key.Partition, TopicID: loss.Topic, At: loss.At, Updated: loss.At,
-			Deleted: losses.OffsetRange{From: loss.From, To: loss.To}, NeverCommitted: true,
-		})
+		rs.addNeverCommitted(key, part, losses.OffsetRange{From: loss.From, To: loss.To})
 	}
+}
+
+// addNeverCommitted lists deleted offsets of a partition on which a group has never committed.
+func (rs *Set) addNeverCommitted(key model.PairKey, part *logs.Partition, deleted losses.OffsetRange) {
+	rs.losses.Add(losses.Record{
+		Group: key.Group, Topic: key.Topic, Partition: key.Partition, TopicID: part.State.ID(), At: rs.snapshot.At, Updated: rs.snapshot.At,
+		Deleted: deleted, NeverCommitted: true,
+	})
 }
 
 // longestCommitInterval returns the longest usual time between a group's commits on any partition, or 0.

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/pairstate"
+	"kafka-retention-exporter/predictor/internal/replacement"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/predictor/remembered"
 )
@@ -64,6 +65,10 @@ func (r *Rules) remembering() remembered.Rules {
 	return remembered.Rules{
 		IsRequired: func(group, topic string) bool { return r.mustRead(model.ReaderKey{Group: group, Topic: topic}) },
 		IsExempt:   func(group, topic string) bool { return r.exempts(model.ReaderKey{Group: group, Topic: topic}) },
+		HasGeneratedID: func(group string) bool {
+			pattern, _ := replacement.Pattern(group)
+			return pattern != group || r.IsToolGroup != nil && r.IsToolGroup(group)
+		},
 	}
 }
 
@@ -277,6 +282,9 @@ func (rs *Set) listDeleted(reader model.ReaderKey, t *remembered.Topic) {
 	for _, part := range rs.logs.Topic(t.Name) {
 		key := reader.Pair(part.Key.Partition)
 		o, isExpected := t.OffsetOn(present, key.Partition)
+		if t.ReadOlder && o.Assumed && !t.OnlyOwnPartitions && !t.IsRecreated(present) {
+			rs.listOlderDeleted(reader, part, model.MaybeOf(o.Offset, isExpected).Or(part.State.Log().End()))
+		}
 		if !isExpected || rs.partitionWithNews(key, present.ID, max(o.Offset, o.Counted)) == nil {
 			continue
 		}

@@ -13,8 +13,10 @@ type Rules struct {
 	// IsExempt says which groups need not read a topic. Where instances of one service split a topic's partitions under
 	// separate group IDs, a partition that only an exempt group reads does not count as covered for the others.
 	IsExempt func(group, topic string) bool
-	// IsVisitor says which groups have only looked at a topic. Their expired offsets are remembered for less time.
+	// IsVisitor says which groups have only looked at a topic.
 	IsVisitor func(group, topic string) bool
+	// IsToolGroup says which group IDs one of Kafka's tools has generated.
+	IsToolGroup func(group string) bool
 	// StartsAtEarliest says which groups have auto.offset.reset=earliest on a topic. A range that is in doubt only
 	// because of that setting is then just listed.
 	StartsAtEarliest func(group, topic string) bool

@@ -1,6 +1,7 @@
 package readers
 
 import (
+	"maps"
 	"slices"
 
 	"kafka-retention-exporter/model"
@@ -71,6 +72,15 @@ func (s *savedState) trimDeleted(now model.Instant, poll model.Millis, forgetLog
 			forgetLog(key.PartitionKey)
 		}
 	}
+}
+
+// trimDeletedOffsets drops the checkpoints that were kept for a Deletion, if their group stays away or their topic is new.
+func (s *savedState) trimDeletedOffsets(poll *model.Snapshot) {
+	maps.DeleteFunc(s.pairs, func(key model.PairKey, m SavedPair) bool {
+		staysAway := !m.Deletion.IsRecent(poll.At) && !has(poll.Groups, key.Group)
+		isRecreated := has(poll.Topics, key.Topic) && poll.Topics[key.Topic].ID != m.ID
+		return m.Deletion != nil && m.TopicDeleted == 0 && (staysAway || isRecreated)
+	})
 }
 
 // lostWithPartition returns what a group had not read of a partition that no longer exists because its topic was

@@ -115,12 +115,13 @@ func (rs *Set) ForgetTimes() {
 
 // dropWithGroup reports whether to drop a group's state on a partition (pair) because the group is no longer tracked.
 // Until then the state is kept even without a committed offset, so that its loss counters do not restart. If the offset
-// has expired, the state is copied to rs.saved, from where rememberGoneGroups takes it.
+// has expired, the state is copied to rs.saved, from where rememberGoneGroups takes it. So is that of a recent Deletion.
 func (rs *Set) dropWithGroup(key model.PairKey, pair *pairstate.Pair) bool {
 	if rs.groups.Get(key.Group) != nil {
 		return false
 	}
-	if _, isGone := rs.groups.GoneSince(key.Group, rs.snapshot.At); isGone && pair.Expired() {
+	_, isGone := rs.groups.GoneSince(key.Group, rs.snapshot.At)
+	if isGone && pair.Expired() || pair.Deletion().IsRecent(rs.snapshot.At) {
 		rs.saved.pairs[key] = pair.Save(key, rs.saved.at)
 	}
 	return true

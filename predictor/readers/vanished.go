@@ -101,13 +101,29 @@ func (rs *Set) markDeletedTogether() {
 		}
 	}
 	for reader := range deletedTopics {
-		for _, part := range rs.logs.Topic(reader.Topic) {
-			if pair := rs.pairs.get(reader.Pair(part.Key.Partition)); pair != nil && pair.Expired() {
-				pair.BecomeDeleted()
-			}
-		}
+		rs.markDeletedOn(reader)
 	}
 	clear(rs.vanished)
+}
+
+// markDeletedOn marks a group's missing offsets on one topic as deleted.
+func (rs *Set) markDeletedOn(reader model.ReaderKey) {
+	wasLosing := false
+	for key, pair := range rs.pairsOn(reader) {
+		wasLosing = wasLosing || pair.IsLosing(rs.logs.Get(key.PartitionKey).State.Log(), rs.snapshot.At)
+	}
+	if g := rs.groups.Get(reader.Group); g != nil && !usesConsumerOffsets(g) {
+		wasLosing = false
+	}
+	for _, pair := range rs.pairsOn(reader) {
+		sharesDeletion := wasLosing && pair.SawArrival() && !rs.hasOffsetOn(reader)
+		if pair.Expired() || sharesDeletion {
+			pair.BecomeDeleted()
+		}
+		if wasLosing && pair.Offset().Deleted && pair.Deletion() == nil {
+			pair.NoteDeletion(rs.snapshot.At)
+		}
+	}
 }
 
 // deletionWouldLookLikeExpiry reports whether the offsets of a stopped group on one topic would count as expired if

@@ -27,6 +27,7 @@ func (t *Topic) Add(partition int32, pair *pairstate.Pair) {
 	t.ProgressAt = max(t.ProgressAt, pair.Consumer().ProgressAt())
 	t.Outlook = max(t.Outlook, outlookOf(pair))
 	t.KeptUp = t.KeptUp || pair.Activity().KeptUp
+	t.ReadOlder = t.ReadOlder || pair.HasReadOlder()
 	if step := medianStep(pair); speedOf(step) > speedOf(t.Step) {
 		t.Step = step
 	}
@@ -107,7 +108,7 @@ func savedOf(t *Topic, present model.Topic, o Offset) pairstate.Saved {
 	isAbandoned := t.Outlook == SeemsAbandoned || t.Outlook == WasReplaced
 	saved := pairstate.Saved{
 		ID: present.ID, Position: o.Offset, NextTimestamp: o.NextTimestamp, Lost: o.Lost, Skipped: o.Skipped, Counted: o.Counted,
-		SeenReading: new(!isAbandoned), Unfollowed: t.Outlook == OnlyVisited,
+		SeenReading: new(!isAbandoned), Unfollowed: t.Outlook == OnlyVisited, ReadOlder: t.ReadOlder,
 		Activity: pairstate.Activity{
 			Inactive: isAbandoned, Abandoned: isAbandoned, Replaced: t.Outlook == WasReplaced, Left: t.Outlook == HasLeft, KeptUp: t.KeptUp,
 		},

@@ -67,6 +67,8 @@ type Topic struct {
 	KeptUp bool `json:"u,omitempty"`
 	// OnlyOwnPartitions is set if the group reads only the partitions in Offsets, as a consumer with assign() may.
 	OnlyOwnPartitions bool `json:"a,omitempty"`
+	// ReadOlder is set if the group has read records that arrived before polls first saw it.
+	ReadOlder bool `json:"ro,omitempty"`
 	// SeenAt is when a poll last saw the offsets, and DueAt is the earliest time at which they could expire, or 0.
 	SeenAt model.Instant `json:"s"`
 	DueAt  model.Instant `json:"x,omitempty"`
@@ -106,7 +108,7 @@ const (
 	HasLeft                      // Its last members read only other topics.
 )
 
-// IsReader reports whether the group still counts as a reader of the topic, so that it is listed and kept for the full time.
+// IsReader reports whether the group still counts as a reader of the topic, so that it is listed.
 func (o ReturnOutlook) IsReader() bool { return o == MayReturn || o == SeemsAbandoned }
 
 // Step is a rise of a committed offset.

@@ -189,6 +189,7 @@ func (s *Store) Restore(groups []*Group, droppedAt []model.Instant) {
 // Rules say for how long a group is remembered on a topic.
 type Rules struct {
 	IsRequired, IsExempt func(group, topic string) bool
+	HasGeneratedID       func(group string) bool
 }
 
 // Keeps reports whether a topic of a group is still to be remembered.
@@ -196,7 +197,7 @@ func (r Rules) Keeps(group string, t *Topic, now model.Instant) bool {
 	switch age := now.Sub(t.KeptSince); {
 	case age <= othersKeptFor:
 		return true
-	case age <= readersKeptFor && t.Outlook.IsReader():
+	case age <= readersKeptFor && (t.Outlook.IsReader() || !r.HasGeneratedID(group)):
 		return !r.IsExempt(group, t.Name)
 	}
 	return r.IsRequired(group, t.Name)

@@ -2,6 +2,7 @@ package remembered
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"kafka-retention-exporter/model"
@@ -11,8 +12,9 @@ import (
 const day = model.Instant(retention.Day)
 
 var byName = Rules{
-	IsRequired: func(group, _ string) bool { return group == "required" },
-	IsExempt:   func(group, _ string) bool { return group == "exempt" },
+	IsRequired:     func(group, _ string) bool { return group == "required" },
+	IsExempt:       func(group, _ string) bool { return group == "exempt" },
+	HasGeneratedID: func(group string) bool { return strings.HasSuffix(group, "-id") },
 }
 
 func add(s *Store, group string, since model.Instant, outlook ReturnOutlook) {
@@ -36,14 +38,15 @@ func TestEachKindOfGroupHasItsTime(t *testing.T) {
 	s := NewStore(MaxPairs)
 	for name, outlook := range map[string]ReturnOutlook{
 		"reader": MayReturn, "abandoned": SeemsAbandoned, "exempt": MayReturn,
-		"visitor": OnlyVisited, "replaced": WasReplaced, "required": WasReplaced,
+		"visitor": OnlyVisited, "left": HasLeft, "required": WasReplaced,
+		"reader-id": MayReturn, "visitor-id": OnlyVisited, "replaced-id": WasReplaced,
 	} {
 		add(s, name, day, outlook)
 	}
 	s.Trim(byName, 8*day)
-	wantGroups(t, s, "abandoned", "exempt", "reader", "replaced", "required", "visitor")
+	wantGroups(t, s, "abandoned", "exempt", "left", "reader", "reader-id", "replaced-id", "required", "visitor", "visitor-id")
 	s.Trim(byName, 31*day)
-	wantGroups(t, s, "abandoned", "reader", "required")
+	wantGroups(t, s, "abandoned", "left", "reader", "reader-id", "required", "visitor")
 	s.Trim(byName, 32*day)
 	wantGroups(t, s, "required")
 }

@@ -6,9 +6,10 @@ import (
 )
 
 const (
-	// readersKeptFor is how long a reader that is not required is remembered. It is the time for which its losses are listed.
+	// readersKeptFor is how long a group that may read and is not required is remembered. It is the time for which its losses are listed.
 	readersKeptFor = model.Millis(30 * retention.Day)
-	// othersKeptFor is that time for visitors, replaced groups and groups that need not read. It only serves to judge a return.
+	// othersKeptFor is that time for a group that need not read, and for a generated ID that has only visited, was replaced or
+	// has left the topic. Such IDs keep arriving, and are hardly ever used again.
 	othersKeptFor = model.Millis(7 * retention.Day)
 	// sweepEvery is how often the ages of all groups are checked: once an hour, which is little beside either time.
 	sweepEvery = model.Millis(3_600_000)

@@ -46,7 +46,7 @@ func (r Requirements) Of(s *model.Snapshot, group, topic string) Requirement {
 		return ExemptByOverrides
 	case protected:
 		return RequiredByPolicy
-	case s != nil && isToolGroup(group) && !s.Groups[group].HasMembers():
+	case s != nil && IsToolGroup(group) && !s.Groups[group].HasMembers():
 		return ExemptByName
 	}
 	return ByEvidence
@@ -68,9 +68,9 @@ func (r Requirements) WarnsOfSkip(loss *losses.Record) bool {
 // latency tool. The latter ends in a Unix time in milliseconds, unlike a name such as test-group-1 that a person chose.
 var toolGroup = regexp.MustCompile(`^((console|perf)-(consumer-\d+|share-consumer)|test-group-\d{13})$`)
 
-// isToolGroup reports whether a group has a name that one of Kafka's tools, or a transient query of ksqlDB, generates
+// IsToolGroup reports whether a group has a name that one of Kafka's tools, or a transient query of ksqlDB, generates
 // when its user gives none.
-func isToolGroup(group string) bool {
+func IsToolGroup(group string) bool {
 	if rest, ksql := strings.CutPrefix(group, "_confluent-ksql-"); ksql {
 		return strings.Contains(rest, "transient_") && !strings.Contains(rest, "query_")
 	}

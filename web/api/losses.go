@@ -85,7 +85,7 @@ type jsonBackfill struct {
 	//
 	//   - `read_or_skipped`: Its offset jumped. It has read the records if its auto.offset.reset is `earliest`.
 	//   - `unwatched`: It may have caught up while no exporter was running.
-	//   - `never_committed`: It has never committed on the topic, and may read it without commits.
+	//   - `never_committed`: It had never committed on the partition. It may read without commits, or be meant to begin after them.
 	//   - `topic_deleted`: It was keeping up until its topic was deleted.
 	//   - `reset_unproven`: A tool reset its offset to the log start, and no commit shows whether the consumer followed that reset.
 	//   - `rewind_pending`: A tool has rewound it, and its consumer has not committed since.

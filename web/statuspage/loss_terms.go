@@ -30,8 +30,8 @@ var doubtTerms = map[losses.Doubt]term{
 	losses.DoubtTopicDeleted: {"Probably read", "The group kept up until the topic was deleted."},
 	losses.DoubtUnwatched: {"Not watched", "The group may have read them while the exporter could not watch it. " +
 		"If it did not, its consumers have logged an offset reset."},
-	losses.DoubtNeverCommitted: {"Never committed", "The group has never committed on this topic. " +
-		"It has missed them, unless its consumers read without committing."},
+	losses.DoubtNeverCommitted: {"Never committed", "The group had never committed on this partition. " +
+		"It has missed them, unless its consumers read without committing or were meant to begin after them."},
 	losses.DoubtMarkers: {"Perhaps markers", "They may have been transaction markers or aborted records. " +
 		"If the topic has no transactions, the group has missed them."},
 	losses.DoubtReadOrSkipped: {"Possibly skipped", "Treat them as skipped, unless the consumer's log shows that it resumed early enough to read them."},

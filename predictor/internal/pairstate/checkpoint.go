@@ -52,6 +52,8 @@ func (q *Pair) Save(key model.PairKey, now model.Instant) Saved {
 		Replaying:     q.Replaying(),
 		Foreign:       q.rare().origin == foreign,
 		Overshoot:     cloneOf(q.rare().overshoot),
+		Deletion:      cloneOf(q.Deletion()),
+		ReadOlder:     q.HasReadOlder(),
 		MarkerStays:   q.rare().markerStays,
 		LeftAt:        q.rare().leftAt,
 		Wakes:         q.rare().wakes,
@@ -153,7 +155,7 @@ func (s *Saved) uncommonState() uncommonState {
 		expires: max(0, s.Expires), restoredAt: max(0, s.Restored), lastRead: cloneOf(s.LastRead), recoveries: cloneOf(s.Recoveries),
 		wait: s.Wait.clone(), resetUnproven: s.ResetUnproven, unfollowed: s.Unfollowed,
 		replaying: s.Replaying, wakes: s.Wakes, assigned: s.Assigned, overshoot: cloneOf(s.Overshoot), markerStays: s.MarkerStays,
-		leftAt: s.LeftAt,
+		leftAt: s.LeftAt, deletion: cloneOf(s.Deletion), readOlder: s.ReadOlder,
 	}
 	if s.Replaying {
 		rare.replayedFrom = s.Position

@@ -16,7 +16,7 @@ func (q *Pair) noteDoubt(c *nextCommit) {
 		return
 	}
 	from := q.lastKnownPosition()
-	if c.why == Foreign {
+	if c.why == Foreign || c.why == Deleted {
 		from = c.stoodAt
 	}
 	firstReadable := max(from, log.Start())

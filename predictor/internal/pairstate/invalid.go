@@ -14,6 +14,7 @@ const (
 	MarkerDeleted         // Its offset is below the log start, but only transaction markers were deleted.
 	Expired               // The coordinator has removed its offset.
 	Cleared               // A member has removed its offset, because that was out of range.
+	Deleted               // Someone has deleted its offset while it was losing records; see Deletion.
 	Uncommitted           // It reads the topic, and has never committed here.
 	Foreign               // Its offset seems to be that of another cluster.
 	Overshot              // Its offset was moved beyond the log end; see Overshoot. Only a Loss has this value.

@@ -20,6 +20,7 @@ var commitRules = [...]struct {
 	MarkerDeleted: {ifDue, byPolls},
 	Expired:       {unlessRetired, byPolls},
 	Cleared:       {ifLongRemoved, byPolls},
+	Deleted:       {never, afterLongStop},
 	Uncommitted:   {ifRequired, byPolls},
 	Foreign:       {never, afterLongStop},
 }
@@ -61,7 +62,7 @@ func (c *nextCommit) reachesEnd(from model.Offset) bool {
 // judgeCommit has the one rule for a commit after an invalid offset: all that it has passed is in doubt, and is a possible
 // skip if a consumer started with a backlog and is now at its end. It returns the losses of a return, and leaves the rest
 // to takePossibleSkip. It must be called before the pair stores the commit.
-func (q *Pair) judgeCommit(poll *Poll) []Loss {
+func (q *Pair) judgeCommit(poll *Poll) (losses []Loss) {
 	commit, fresh := poll.Commit.FreshSince(poll.Snapshot.Started)
 	c := nextCommit{Commit: commit, poll: poll, log: poll.Partition.Log()}
 	if !fresh || !c.log.HasOffsets() {
@@ -75,15 +76,19 @@ func (q *Pair) judgeCommit(poll *Poll) []Loss {
 	if q.isSetByTool(&c) {
 		c.why = Valid
 	}
+	if d := q.Deletion(); d.IsRecent(poll.Snapshot.At) {
+		c.why, c.stoodAt = Deleted, d.From
+		losses = q.countSinceDeletion(&c)
+	}
 	if c.Offset > c.stoodAt && !q.noteSkip(&c) {
 		q.noteDoubt(&c)
 	}
 	q.noteOlderRecords(&c)
 	q.noteToolReset(&c)
 	if !isReturn {
-		return nil
+		return losses
 	}
-	return q.countReturn(&c)
+	return append(losses, q.countReturn(&c)...)
 }
 
 // isSetByTool reports whether an operator seems to have chosen the offset, so that no consumer has applied auto.offset.reset.

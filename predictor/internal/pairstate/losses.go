@@ -18,8 +18,8 @@ type Loss struct {
 	Skipped  model.Offset  // Skipped is how many offsets from To on the group jumped over.
 	JumpedTo model.Offset  // JumpedTo is the first commit after the jump. Without Skipped, the offsets up to it are only in doubt.
 	FromTime model.Instant // FromTime is the timestamp of a record at or before From, or 0 if unknown.
-	// AddedAfter is set, with StartUnseen, if a running consumer has found an added partition. It is a time before its creation.
-	AddedAfter model.Instant
+	// AddedAt is set, with StartUnseen, if a running consumer has found an added partition. It is when a poll first saw that.
+	AddedAt model.Instant
 	// MayBeMarkers is set if the deleted offsets may have been transaction markers or aborted records, so that Lost is 0.
 	MayBeMarkers bool
 	// The loss is inferred from a jump of the committed offset, which no poll saw below the log start.

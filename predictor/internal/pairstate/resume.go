@@ -44,7 +44,7 @@ func (q *Pair) noteSkip(c *nextCommit) bool {
 		Inferred: !q.counter.BelowLogStart(), Unsuspected: !pages, StartUnseen: isStartUnseen,
 	}
 	if foundAddedPartition {
-		q.uncommon.possibleSkip.StartUnseen, q.uncommon.possibleSkip.AddedAfter = true, firstPolled.Add(-c.log.Poll()-metadataDelay)
+		q.uncommon.possibleSkip.StartUnseen, q.uncommon.possibleSkip.AddedAt = true, firstPolled
 	}
 	q.addUncounted(q.uncommon.possibleSkip)
 	return true

@@ -101,6 +101,10 @@ type Saved struct {
 	Foreign bool `json:"fo,omitempty"`
 	// Overshoot is set if the group's last commit was beyond the log end. Position is then usually the offset from before it.
 	Overshoot *Overshoot `json:"os,omitempty"`
+	// Deletion is set if the offset was deleted while the group was losing records, and it has not committed since.
+	Deletion *Deletion `json:"dl,omitempty"`
+	// ReadOlder is the result of Pair.HasReadOlder.
+	ReadOlder bool `json:"ro,omitempty"`
 	// Wakes says how often the group has started just after a deleted marker, or 255 if it was then seen to read.
 	Wakes uint8 `json:"wk,omitempty"`
 	// Assigned counts the topic's partitions, from 0 on, that members had while the group committed here and lacked other offsets.

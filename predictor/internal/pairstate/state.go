@@ -9,7 +9,7 @@ import (
 //	becomeCommitted  any state -> committed
 //	becomeExpired    noOffset or committed -> expired, assumed -> assumedExpired
 //	BecomeCleared    expired -> cleared
-//	BecomeDeleted    expired, cleared or assumedExpired -> deleted
+//	BecomeDeleted    expired, cleared, assumed or assumedExpired -> deleted
 //	becomeAssumed    any state -> assumed
 //	becomeUnknown    any state -> noOffset
 //	becomeSaved      noOffset -> the state of a checkpoint
@@ -55,7 +55,7 @@ func (q *Pair) becomeCommitted(offset model.Offset, from origin) {
 	q.state, q.offset = committed, offset
 	if q.uncommon != nil || from != ownLog {
 		rare := q.editRare()
-		rare.origin, rare.assumption, rare.unfollowed = from, nil, false
+		rare.origin, rare.assumption, rare.deletion, rare.unfollowed = from, nil, nil, false
 	}
 }
 

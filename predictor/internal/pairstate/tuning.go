@@ -109,5 +109,5 @@ const purgeDelayPolls = 2
 // longestShutdown is for how long after the consumer of one topic the other members of a group may stop with it: 15 minutes.
 const longestShutdown = model.Millis(900_000)
 
-// metadataDelay is for how long the collector may not know of an added partition, apart from the poll interval: a minute.
-const metadataDelay = model.Millis(60_000)
+// returnWindow is for how long after the deletion of a losing group's offsets its next commit is compared with them: a day.
+const returnWindow = model.Millis(86_400_000)

@@ -65,7 +65,9 @@ func (q *Pair) chooseAssumedOffset() {
 
 // Assume sets where a group should begin while it must read the topic. Records that are deleted already do not count as lost.
 func (q *Pair) Assume(part *logstate.Partition, offset model.Offset) {
+	deletion := q.Deletion()
 	q.editAssumed(part.ID(), part.Log().Start()).ifRequired = model.Known(offset)
+	q.uncommon.deletion = deletion
 	q.chooseAssumedOffset()
 }
 
@@ -156,3 +158,10 @@ func (q *Pair) AssignedWhileCommitting() int32 { return q.rare().assigned }
 
 // SetAssignedWhileCommitting stores the value that AssignedWhileCommitting returns.
 func (q *Pair) SetAssignedWhileCommitting(partitions int32) { q.editRare().assigned = partitions }
+
+// HasReadOlder reports whether the group has read records here that arrived before polls first saw it, while it lacked an offset on
+// some partition of the topic.
+func (q *Pair) HasReadOlder() bool { return q.rare().readOlder }
+
+// MarkReadOlder makes HasReadOlder hold.
+func (q *Pair) MarkReadOlder() { q.editRare().readOlder = true }

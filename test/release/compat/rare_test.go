@@ -44,10 +44,10 @@ var rareFields = map[string]string{
 	"history":    "e.g e.o e.s gb i.o ps.r",
 	"incident":   "f.re f.st m o",
 	"loss":       "be cl mm nc os rp.p su td us",
-	"pair":       "cl de m.d nt ob ot wk xa y.r z.d z.f",
+	"pair":       "cl de dl.a dl.f m.d nt ob ot ro wk xa y.r z.d z.f",
 	"partition":  "f ls rs.d rs.g rs.m rs.u",
 	"raise":      "l.d n s",
-	"remembered": "b t.a t.r t.v t.w t.o.as t.o.c t.o.d t.o.f t.o.l t.o.le t.o.m t.o.o t.o.p t.o.sk t.o.ts",
+	"remembered": "b t.a t.r t.ro t.v t.w t.o.as t.o.c t.o.d t.o.f t.o.l t.o.le t.o.m t.o.o t.o.p t.o.sk t.o.ts",
 	"verdict":    "as.p as.to",
 	"topic":      "freed_bytes risk.why risk.cure risk.only_warns wait.recovered unsafe yielded groups.once_more groups.skip_doubts.1.rewound limits.restore_in_flight",
 	"offsets":    "groups.guarded-found.offsets.1.may_expire",
@@ -153,6 +153,13 @@ func (in *incident) addRareCommits() {
 		must(in.t, err)
 	})
 
+	// A group is deleted while it loses records.
+	givenUp := in.stall("given-up", "alarms", 10)
+	in.at(105, func() {
+		givenUp.hasEnded = true
+		in.deleteGroup("given-up")
+	})
+
 	// A group reads on after a loss.
 	resumed := in.stall("resumed", "alarms", 10)
 	in.at(45, func() { resumed.rate = fast })
@@ -195,6 +202,16 @@ func (in *incident) addRareMembers() {
 	})
 	in.member(95, lastMinute, "overshot", "parcels")
 	in.member(95, lastMinute, "imported", "parcels")
+
+	// Two new groups read older records, and have no commit on the other partition. One is remembered when its topic is deleted.
+	in.addTopic("archives", time.Hour)
+	in.at(20, func() { delete(in.rates, "archives") })
+	fromStart := kgo.ConsumeResetOffset(kgo.NewOffset().AtStart())
+	in.member(25, 100, "rereader", "archives", fromStart)
+	in.addTopic("shelved", time.Hour)
+	in.at(20, func() { delete(in.rates, "shelved") })
+	in.member(25, 100, "rereader-shelved", "shelved", fromStart)
+	in.at(102, func() { must(in.t, in.cluster.DeleteTopic(in.t.Context(), "shelved")) })
 
 	// A service has a new group ID after each start.
 	in.member(60, 90, "app-3f2b8c1e-5d47-4a09-b6e3-91c07d2a4f58", "parcels")

@@ -23,6 +23,9 @@ func (t *TruthCheck) CheckEnds(r *engine.Result) {
 		return
 	}
 	t.noteUses()
+	if r.Polls > 1 {
+		t.noteVanishedOffsets()
+	}
 	for _, c := range t.cluster.Consumers {
 		var v *verdict.Verdict
 		if i := slices.IndexFunc(r.Verdicts, func(v verdict.Verdict) bool { return v.Group == c.Group && v.Topic == c.Topic.Name }); i >= 0 {
@@ -153,6 +156,9 @@ func (p *WatchedPair) checkRollback(g MissedRange, r *engine.Result) error {
 func (c *claim) checkPastTheGap() error {
 	for _, i := range c.own() {
 		p := c.consumer.Topic.Partitions[i]
+		if !c.consumer.Committed() {
+			return errors.New("it has no offset")
+		}
 		if c.consumer.HasOffset(i) && p.Log.Start()-c.consumer.Offsets[i] > mayBeMarkers {
 			return fmt.Errorf("it is still below the log start of partition %d", i)
 		}

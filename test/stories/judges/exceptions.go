@@ -12,7 +12,7 @@ const (
 	mayBeMarkers = 2
 	// followedFor is for how long a group that is not required is followed after its offset has expired.
 	followedFor = 30 * sim.Day
-	// guessedFor replaces followedFor for a group that seems to have stopped for good.
+	// guessedFor replaces followedFor for a generated ID that seems to have stopped for good.
 	guessedFor = 7 * sim.Day
 )
 
@@ -33,7 +33,7 @@ type exception struct {
 // These exceptions cover a part of a gap, or a gap of which a part is listed.
 var (
 	deletedBeforeTheFirstPoll = exception{limitOfKafka, "records that were deleted before the first poll"}
-	olderThanTheFirstCommit   = exception{limitOfKafka, "records from before the group was seen, on a partition without a commit"}
+	olderThanTheFirstCommit   = exception{limitOfKafka, "records from before the group was seen, on a partition without a commit, if it has read none elsewhere"}
 	noLongerRemembered        = exception{needNotRead, "a group without offsets that is no longer remembered"}
 	endsOfAListedRange        = exception{limitOfKafka, "up to two offsets at the ends of a listed range"}
 )
@@ -75,7 +75,7 @@ func (g unlistedGap) excuse() (e exception, found bool) {
 // isForgotten reports whether the exporter need no longer follow the consumer's expired offset.
 func (s sight) isForgotten() bool {
 	limit := followedFor
-	if s.hasExpired && (s.hasOnlyVisited || s.wasFoundOvertaken || s.hasLeftTopic) {
+	if s.hasExpired && s.hasGeneratedID && (s.hasOnlyVisited || s.hasLeftTopic) {
 		limit = guessedFor
 	}
 	return !s.isRequired && s.offsetSeenAt != 0 && s.at.Sub(s.offsetSeenAt) >= limit-sim.Hour
@@ -105,7 +105,10 @@ func (g unlistedGap) seemsNotAssigned() bool {
 func (g unlistedGap) wasNeverSeen() bool { return !g.hasSeenTopic }
 
 // isShownByItsOffset reports whether a poll saw that the consumer would reset, whatever its pace.
-func (g unlistedGap) isShownByItsOffset() bool { return g.isInvalid && g.size() > mayBeMarkers }
+func (g unlistedGap) isShownByItsOffset() bool {
+	isDeletedBeforeItBegan := g.hasNotBegun && g.To <= g.pair.partition.Log.Start()
+	return (g.isInvalid || isDeletedBeforeItBegan) && g.size() > mayBeMarkers
+}
 
 func (g unlistedGap) hidesBetweenCommits() bool {
 	return g.size() <= g.readPerCommit && !g.isShownByItsOffset()

@@ -18,6 +18,8 @@ type facts struct {
 	hasHung bool
 	// deleted has each value that the count of records that Kafka deleted unread has had.
 	deleted []model.Offset
+	// deletedBeforeReturn is the part of that count that the simulation has forgotten with the consumer's deleted offsets.
+	deletedBeforeReturn model.Offset
 }
 
 // PartitionFacts is what has truly happened to a consumer on one partition.
@@ -53,8 +55,9 @@ func (f *facts) note(now model.Instant) {
 		f.departures = append(f.departures, now)
 	}
 	f.wasRunning = c.Running
-	if _, ahead := c.Unread(); ahead+c.PassedDeleted != f.deleted[len(f.deleted)-1] {
-		f.deleted = append(f.deleted, ahead+c.PassedDeleted)
+	_, ahead := c.Unread()
+	if deleted := ahead + c.PassedDeleted + f.deletedBeforeReturn; deleted != f.deleted[len(f.deleted)-1] {
+		f.deleted = append(f.deleted, deleted)
 	}
 	for len(f.Partitions) < len(c.Topic.Partitions) {
 		f.Partitions = append(f.Partitions, PartitionFacts{waitingSince: now, totals: make([]totals, len(f.Partitions[0].totals))})

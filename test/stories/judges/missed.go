@@ -28,7 +28,7 @@ func (p *WatchedPair) Missed(accounts []losses.Account) (ranges []MissedRange) {
 			ranges = append(ranges, MissedRange{gap, p.partition, accounts})
 		}
 	}
-	for _, gap := range c.Gaps(p.number) {
+	for _, gap := range p.gaps() {
 		if _, noted := p.before[gap.At]; !noted {
 			p.before[gap.At] = p.sight
 		}
@@ -58,9 +58,13 @@ func (p *WatchedPair) knowablePart(gap sim.Gap) sim.Gap {
 		p.count(deletedBeforeTheFirstPoll, gap)
 		gap.From = p.firstStart
 	}
-	if gap.From < min(gap.To, p.endWhenExpected) {
+	knownFrom := p.endWhenExpected
+	if olderFrom, hasReadOlder := p.olderListedFrom.Get(); hasReadOlder && gap.To <= p.partition.Log.Start() {
+		knownFrom = min(knownFrom, olderFrom)
+	}
+	if gap.From < min(gap.To, knownFrom) {
 		p.count(olderThanTheFirstCommit, gap)
-		gap.From = p.endWhenExpected
+		gap.From = knownFrom
 	}
 	return gap
 }
@@ -93,7 +97,7 @@ func listsPartOf(accounts []losses.Account, from, to model.Offset) bool {
 // missedWithin counts the offsets of a range that the consumer has not read.
 func (p *WatchedPair) missedWithin(r losses.OffsetRange) (count int64) {
 	ahead := sim.Gap{From: p.consumer.Offsets[p.number], To: r.To}
-	for _, gap := range append(slices.Clip(p.consumer.Gaps(p.number)), ahead) {
+	for _, gap := range slices.Concat(p.missedBeforeDeletion, p.consumer.Gaps(p.number), []sim.Gap{ahead}) {
 		count += losses.OffsetRange{From: max(r.From, gap.From), To: min(r.To, gap.To)}.Len()
 	}
 	return count

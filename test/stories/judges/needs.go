@@ -47,6 +47,9 @@ func (n *needs) isReleased(c *sim.Consumer) bool {
 // toolName matches the group IDs that Kafka's tools and ksqlDB's transient queries generate.
 var toolName = regexp.MustCompile(`^((console|perf)-(consumer-\d+|share-consumer)|test-group-\d{13}|_confluent-ksql-.*transient_.*)$`)
 
+// generatedID matches the group IDs of the stories that have a UUID, a hash, a Unix time or the suffix of a pod.
+var generatedID = regexp.MustCompile(`[0-9a-f]{8}|-[0-9a-z]{8,10}-[0-9a-z]{5}$`)
+
 // IsDeclaredRequired reports whether the operator has said that a consumer must read.
 func (n *needs) IsDeclaredRequired(c *sim.Consumer) bool {
 	required, _ := n.operatorSays(c)

@@ -3,6 +3,7 @@ package judges
 import (
 	"maps"
 	"slices"
+	"sort"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/sim"
@@ -29,6 +30,10 @@ type WatchedPair struct {
 	hasAppeared, wasSeenAsMember, hadOffset bool
 	// firstStart is the log start at the first poll, and endWhenExpected the log end when the pair got its beside.
 	firstStart, endWhenExpected model.Offset
+	// firstEnd is the log end two polls before the first that saw the consumer, and lastCommit its offset at the last poll.
+	firstEnd, lastCommit model.Offset
+	// olderListedFrom is the log start when a poll first saw a new commit of a member below the firstEnd of another partition.
+	olderListedFrom model.Maybe[model.Offset]
 	// sight is from the last poll, and before has it for the last poll before each gap, by the time of that gap.
 	sight  sight
 	before map[model.Instant]sight
@@ -41,6 +46,12 @@ type WatchedPair struct {
 	mostPerCommit model.Offset
 	// warnedOf is the time of the last gap that has warned as a counted skip.
 	warnedOf model.Instant
+	// deletion is set until the first commit after it, which ends returnGap. missedBeforeDeletion has the gaps that
+	// the simulation has forgotten.
+	standing             standing
+	deletion             *deletion
+	returnGap            sim.Gap
+	missedBeforeDeletion []sim.Gap
 	// counted has the exceptions that have applied to each gap.
 	counted map[excusedGap]bool
 }
@@ -55,13 +66,15 @@ type sight struct {
 	hasSeenTopic, isRunning bool
 	// hasExpired is set if its offset here has expired, or all of those on the topic.
 	hasExpired bool
-	// These are set, until it runs again, if it was new and soon left, if the first poll found it stopped below the log start, or
-	// if its group has had members without it.
-	hasOnlyVisited, wasFoundOvertaken, hasLeftTopic bool
+	// These are set, until it runs again, if it was new and soon left, or if its group has had members without it.
+	hasOnlyVisited, hasLeftTopic bool
+	hasGeneratedID               bool
 	// hasAlert is set if the exporter has warned of it. That can only rule an exception out.
 	hasAlert bool
 	// isInvalid is set if its offset is beyond the log end, or it has none and is stopped or has yet to notice the partition.
 	isInvalid bool
+	// hasNotBegun is set if it has never committed here, and has read the records from before its start on another partition.
+	hasNotBegun bool
 	// lag is how many offsets it has yet to read.
 	lag model.Offset
 	// readPerCommit is how many records it reads between two commits that polls see.
@@ -112,11 +125,34 @@ func (t *TruthCheck) PairOf(c *sim.Consumer, partition int) *WatchedPair {
 			cluster: t.cluster, consumer: c, number: partition, partition: p, firstStart: p.Log.Start(),
 			before: map[model.Instant]sight{}, shownAt: map[model.Instant]model.Instant{}, counted: map[excusedGap]bool{},
 		}
+		t.pairs[id].firstEnd = endAt(p, t.cluster.Now.Add(-2*t.cluster.Poll))
 		if first := t.pairs[pairID{c, id.topic, 0}]; partition > 0 && first.wasWatched && !mayReadOnlySome(c, partition) {
 			t.pairs[id].beside, t.pairs[id].hasAppeared, t.pairs[id].sight.hasSeenTopic = first, true, true
 		}
 	}
 	return t.pairs[id]
+}
+
+// endAt returns a partition's log end at an earlier time, or its log start if that is higher.
+func endAt(p *sim.Partition, at model.Instant) model.Offset {
+	start := p.Log.Start()
+	hasArrivedLater := func(n int) bool { return p.Arrival(start+model.Offset(n)) > at }
+	return start + model.Offset(sort.Search(int(p.Log.End()-start), hasArrivedLater))
+}
+
+// noteOlderRead notes a new commit by which a member shows that it reads the records from before its start.
+func (t *TruthCheck) noteOlderRead(p *WatchedPair, isFirstPoll bool) {
+	c, commit := p.consumer, p.consumer.CommittedOffset(p.number)
+	isNewCommit := !isFirstPoll && commit > p.lastCommit
+	p.lastCommit = commit
+	if !isNewCommit || !c.Running || c.Assigns || commit >= p.firstEnd {
+		return
+	}
+	for i := range c.Offsets {
+		if other := t.PairOf(c, i); !c.HasOffset(i) && !other.olderListedFrom.IsKnown() {
+			other.olderListedFrom = model.Known(other.partition.Log.Start())
+		}
+	}
 }
 
 // mayReadOnlySome reports whether a consumer with assign() lacks an offset on a partition before some number. Nothing then shows
@@ -152,19 +188,22 @@ func (t *TruthCheck) noteSight(p *WatchedPair, isFirstPoll, hasAlert bool) {
 	p.wasSeenAsMember = p.wasSeenAsMember || c.Running && !c.Assigns
 	if c.HasOffset(p.number) {
 		p.beside, p.hadOffset, s.offsetSeenAt = nil, true, now
+		t.noteOlderRead(p, isFirstPoll)
 	} else if p.beside != nil && !sharesItsTopic(c) {
 		s.offsetSeenAt, s.isInvalid = p.beside.sight.offsetSeenAt, p.hasAppeared || !c.Running
 	}
+	s.hasNotBegun = !p.hadOffset && p.olderListedFrom.IsKnown()
 	t.expectBeside(p)
 }
 
 // noteAbsence notes how a consumer came to be away.
 func (t *TruthCheck) noteAbsence(p *WatchedPair) {
 	c, s := p.consumer, &p.sight
-	isFoundOvertaken := s.at == 0 && c.HasOffset(p.number) && c.CommittedOffset(p.number) < p.partition.Log.Start()
+	if s.at == 0 {
+		s.hasGeneratedID = generatedID.MatchString(c.Group) || toolName.MatchString(c.Group)
+	}
 	s.hasExpired = c.HasExpired(p.number) || s.hasSeenTopic && !c.Committed()
 	s.hasOnlyVisited = !c.Running && t.HasOnlyVisited(c)
-	s.wasFoundOvertaken = !c.Running && (s.wasFoundOvertaken || isFoundOvertaken)
 	s.hasLeftTopic = !c.Running && (s.hasLeftTopic || t.cluster.HasMembers(c.Group))
 }
 

@@ -88,6 +88,7 @@ func (t *TruthCheck) NoteFacts() {
 		if t.Facts[c] == nil {
 			t.Facts[c] = newFacts(c)
 		}
+		t.noteDeletions(c)
 		t.Facts[c].note(t.cluster.Now)
 	}
 	t.noteRewindDeletions()

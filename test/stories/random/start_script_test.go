@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/test/stories/judges"
 	"kafka-retention-exporter/test/stories/player"
@@ -124,12 +123,6 @@ func (s *startScript) drawFailures() {
 		s.stopsAt = at
 		s.add(at, "stop billing")
 	}
-}
-
-// isForgottenVisitor reports whether the group is new, has run for less than the page threshold, and left over a week ago.
-func (s *startScript) isForgottenVisitor() bool {
-	isVisitor := s.joinsAt > 0 && s.stopsAt > 0 && (s.stopsAt-s.joinsAt).Duration() <= threshold.PageHorizon
-	return isVisitor && s.end-s.stopsAt > 7*sim.Day
 }
 
 func (s *startScript) drawTopicEvent(t *startTopic) {

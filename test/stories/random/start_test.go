@@ -23,7 +23,7 @@ import (
 //   - After "start", a start before the deadline skips no record that is in Kafka. Until then, no unread record is deleted,
 //     and no offset expires.
 //   - After "wait", some offset must move, or the operator has asked for a rewind to records that the group has skipped.
-//   - "unknown" needs a failed request or unreadable input. Only a group that has run briefly may be forgotten, after a week.
+//   - "unknown" needs a failed request or unreadable input.
 //   - Each figure in a message is true.
 //   - The last run says "start", unless a request or a reading still fails.
 func TestRandomStarts(t *testing.T) {
@@ -198,11 +198,7 @@ func (t *startTrial) judgeAnswer(result recovery.Result, rewinds bool) error {
 // reasonForUnknown returns why the last run may be unable to tell. A raise that has failed is no reason.
 func (t *startTrial) reasonForUnknown() (reason string, exists bool) {
 	s := t.story
-	_, planErr := s.Exporter.GroupPlan("billing")
-	isGone := !s.HasMembers("billing") && len(s.CommitsOf("billing")) == 0
 	switch {
-	case isGone && errors.Is(planErr, plan.ErrNoSuchGroup) && t.script.isForgottenVisitor():
-		return "for a visitor that left over a week ago", true
 	case slices.ContainsFunc(s.Faults.Failed, func(call player.KafkaCall) bool { return call != "Alter" }):
 		return "after a failed request", true
 	case s.Exporter.Gaps != sim.Gaps{}:
