@@ -50,6 +50,10 @@ route:
         - matchers: [consumergroup = ""]
           group_by: [kafka_cluster, namespace, env, region, alertname]
           group_wait: 30s
+        # Every other owner gets its warnings in the Slack channel of its name.
+        - matchers: [owner != ""]
+          receiver: owner-chat
+          group_by: [kafka_cluster, namespace, env, region, owner]
 
 # If your clusters differ by another label, add it to each equal list, or one cluster will inhibit another.
 inhibit_rules:
@@ -116,6 +120,13 @@ receivers:
     slack_configs:
       - api_url: http://127.0.0.1:9099/payments-chat
         channel: "#payments"
+        send_resolved: true
+        <<: *slack_message
+  - name: owner-chat
+    slack_configs:
+      - api_url: http://127.0.0.1:9099/chat
+        # An owner that cannot be the name of a channel gets the default channel.
+        channel: '#{{ if match "^[a-z0-9_-]{1,80}$" .GroupLabels.owner }}{{ .GroupLabels.owner }}{{ else }}kafka{{ end }}'
         send_resolved: true
         <<: *slack_message
   - name: digest

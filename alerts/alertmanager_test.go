@@ -40,6 +40,8 @@ func TestExampleRoutes(t *testing.T) {
 		{[]string{"alertname=KafkaRetentionExporterDown", "severity=critical", "kafka_cluster=staging"}, "chat"},
 		{[]string{"alertname=KafkaRetentionRecordsLost", "severity=critical", "owner=payments", "kafka_cluster=staging"}, "chat"},
 		{[]string{"alertname=KafkaRetentionHalfUsed", "severity=warning", "owner=payments"}, "payments-chat"},
+		{[]string{"alertname=KafkaRetentionHalfUsed", "severity=warning", "consumergroup=index", "owner=search"}, "owner-chat"},
+		{[]string{"alertname=KafkaRetentionRecordsLost", "severity=critical", "consumergroup=index", "owner=search"}, "pager"},
 		{[]string{"alertname=KafkaRetentionTopicFinding", "severity=info", "topic=orders"}, "digest"},
 		{[]string{"alertname=KafkaRetentionSetupBroken", "severity=warning", "reason=topics_hidden"}, "chat"},
 		{[]string{"alertname=KafkaRetentionExporterTooOld", "severity=critical"}, "pager"},

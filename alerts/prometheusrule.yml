@@ -932,11 +932,34 @@ spec:
                 (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
               {{ or (sortByLabel "external_url" $found | first | label "external_url")
                 "http://localhost:10059" }}/runbooks/KafkaRetentionTopicFinding.md
-            description: >-
-              {{ with $labels.topic }}Topic {{ . }}{{ else }}Many topics{{ end }}
-              {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
-              {{ if $labels.topic }}has{{ else }}have{{ end }} the finding {{ $labels.finding }}.
-              The evidence and the fix are at
+            # The text is the same for all topics, so that a digest can say it once.
+            text: |-
+              {{ if eq $labels.finding "inert_retention" -}}
+                A retention is set, but the cleanup policy deletes nothing.
+              {{- else if eq $labels.finding "outlives_retention" -}}
+                Records stay several times longer than the retention, because segments roll rarely.
+              {{- else if eq $labels.finding "future_stamp" -}}
+                A record with a timestamp in the future holds up the deletion of old records.
+              {{- else if eq $labels.finding "brokers_disagree" -}}
+                The brokers have different default retentions, so one replica deletes sooner.
+              {{- else if eq $labels.finding "retention_short" -}}
+                The retention is less than twice the lag of a consumer group.
+              {{- else if eq $labels.finding "bytes_exceed_volume" -}}
+                The size limits add up to more than a broker's disks hold.
+              {{- else if eq $labels.finding "active_exceeds_cap" -}}
+                The active segment alone is larger than retention.bytes.
+              {{- else if eq $labels.finding "old_stamps" -}}
+                Records arrive with old timestamps, so Kafka deletes them early.
+              {{- else if eq $labels.finding "replica_ahead" -}}
+                A follower has deleted records that the leader still has.
+              {{- else if eq $labels.finding "not_applied" -}}
+                A broker does not apply the retention that is set.
+              {{- else if eq $labels.finding "files_disagree" -}}
+                The files that the exporter reads do not match the broker's log.
+              {{- else -}}
+                The retention may not work as intended.
+              {{- end }}
+            link: |-
               {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
               {{ $about := printf "consumergroup=%q, topic=%q" (or $labels.consumergroup "") (or $labels.topic "") -}}
               {{ $source := printf "kafka_retention_topic_finding{%s, %s}" $job $about -}}
@@ -947,4 +970,44 @@ spec:
                   " and on (instance) (" $running " or kafka_retention:exporter_missed{" $job "}))" | query)
                 (query $running) (print "topk(1, " $seen ") or on () vector(0)" | query) -}}
               {{ or (sortByLabel "external_url" $found | first | label "external_url")
-                "http://localhost:10059" }}/api/v1/check
+                "http://localhost:10059" }}/#findings
+            description: |-
+              {{ with $labels.topic }}Topic {{ . }}{{ else }}Many topics{{ end }}
+              {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
+              {{- if $labels.topic }} has{{ else }} have{{ end }} the finding {{ $labels.finding }}.
+              {{ if eq $labels.finding "inert_retention" -}}
+                A retention is set, but the cleanup policy deletes nothing.
+              {{- else if eq $labels.finding "outlives_retention" -}}
+                Records stay several times longer than the retention, because segments roll rarely.
+              {{- else if eq $labels.finding "future_stamp" -}}
+                A record with a timestamp in the future holds up the deletion of old records.
+              {{- else if eq $labels.finding "brokers_disagree" -}}
+                The brokers have different default retentions, so one replica deletes sooner.
+              {{- else if eq $labels.finding "retention_short" -}}
+                The retention is less than twice the lag of a consumer group.
+              {{- else if eq $labels.finding "bytes_exceed_volume" -}}
+                The size limits add up to more than a broker's disks hold.
+              {{- else if eq $labels.finding "active_exceeds_cap" -}}
+                The active segment alone is larger than retention.bytes.
+              {{- else if eq $labels.finding "old_stamps" -}}
+                Records arrive with old timestamps, so Kafka deletes them early.
+              {{- else if eq $labels.finding "replica_ahead" -}}
+                A follower has deleted records that the leader still has.
+              {{- else if eq $labels.finding "not_applied" -}}
+                A broker does not apply the retention that is set.
+              {{- else if eq $labels.finding "files_disagree" -}}
+                The files that the exporter reads do not match the broker's log.
+              {{- else -}}
+                The retention may not work as intended.
+              {{- end }}
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $about := printf "consumergroup=%q, topic=%q" (or $labels.consumergroup "") (or $labels.topic "") -}}
+              {{ $source := printf "kafka_retention_topic_finding{%s, %s}" $job $about -}}
+              {{ $running := printf "kafka_retention_exporter_info{%s}" $job -}}
+              {{ $seen := printf "kafka_retention:exporter_seen{%s}" $job -}}
+              {{ $found := or (print $running " and on (instance) " $source | query)
+                (print "topk(1, " $seen " and on (instance) present_over_time(" $source "[1d])"
+                  " and on (instance) (" $running " or kafka_retention:exporter_missed{" $job "}))" | query)
+                (query $running) (print "topk(1, " $seen ") or on () vector(0)" | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/#findings

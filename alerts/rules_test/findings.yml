@@ -21,5 +21,8 @@ tests:
           - exp_labels: {severity: info, kafka_cluster: east, finding: retention_short}
             exp_annotations:
               summary: A topic's retention may not work as intended.
-              description: Many topics (cluster east) have the finding retention_short. The evidence and the fix are at http://localhost:10059/api/v1/check
+              description: |-
+                Many topics (cluster east) have the finding retention_short.
+                The retention is less than twice the lag of a consumer group.
+                http://localhost:10059/#findings
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionTopicFinding.md

@@ -21,5 +21,8 @@ tests:
           - exp_labels: {severity: info, job: kre, kafka_cluster: east, topic: orders, finding: inert_retention}
             exp_annotations:
               summary: A topic's retention may not work as intended.
-              description: Topic orders (cluster east) has the finding inert_retention. The evidence and the fix are at http://localhost:10059/api/v1/check
+              description: |-
+                Topic orders (cluster east) has the finding inert_retention.
+                A retention is set, but the cleanup policy deletes nothing.
+                http://localhost:10059/#findings
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionTopicFinding.md
