@@ -14,7 +14,7 @@ func (e *Engine) recordHistory(r *Result) {
 	r.History = e.history.Update(&history.Poll{
 		Now: e.config.Now(), Snapshot: r.Snapshot, Report: r.Report, Verdicts: r.Verdicts,
 		HasWatched: r.Snapshot.Reached && !r.Obstacle.IsKnown(), LongestPause: e.config.MaxAge,
-		Raises: e.raisesOf(r), Undone: undoneAt(r),
+		Raises: e.raisesOf(r), Undone: undoneAt(r), Lowered: r.lowered, RestoredByProtect: r.Protection.Restored(),
 	})
 	r.SaveNow = r.SaveNow || r.History.HasNewPage()
 }

@@ -37,6 +37,7 @@ type Status struct {
 	Coverage []Coverage
 
 	extensions map[string]plan.Extension
+	restored   map[string]bool
 	// The following fields back the methods Protects, CoverOf and LastOffsets, whose results affect forecasts and alerts.
 	// They are nil in a dry run, which must affect neither.
 	policy    *policy.Policy
@@ -78,6 +79,14 @@ func (s *Status) Extensions() map[string]plan.Extension {
 		return nil
 	}
 	return s.extensions
+}
+
+// Restored returns the topics whose last extension has ended with a restore by protect. s may be nil.
+func (s *Status) Restored() map[string]bool {
+	if s == nil {
+		return nil
+	}
+	return s.restored
 }
 
 // Originals returns, by topic, the original retention settings that protect will restore. Just after a restore, the

@@ -20,6 +20,7 @@ func (s *step) finish() *Status {
 		StateKnown: s.journal.everRead,
 		Changes:    s.changeCounts,
 		extensions: map[string]plan.Extension{},
+		restored:   map[string]bool{},
 	}
 	// A failed write does not matter while another instance does the writing.
 	cannotWrite := s.journal.writeErr != nil && !otherIsActive
@@ -117,6 +118,9 @@ func (s *Status) addDecision(d *Decision) {
 	status := d.Status
 	if d.Extension.Original != nil {
 		s.extensions[status.Topic] = d.Extension
+	}
+	if d.Record != nil && d.Record.Reason != AtRisk {
+		s.restored[status.Topic] = true
 	}
 	if s.DryRun { // A dry run raises no alert for a decision's problems, so they go into the note.
 		status.Note = status.NoteWith(d.Problems)

@@ -46,15 +46,15 @@ func (list entries) withoutLastLoss(firstLossAt model.Instant) entries {
 	return slices.DeleteFunc(slices.Clone(list), func(e Entry) bool { return e.Kind == LastLoss && e.At >= firstLossAt })
 }
 
-// continuedBy returns the index of the entry that a new one joins, or -1. The two have no topic in common, because a topic
-// stops again only after it was read, and is raised again only after its raise has ended.
+// continuedBy returns the index of the entry that a new one joins, or -1. A second change of a topic that the entry names gets an
+// entry of its own.
 func (list entries) continuedBy(e *Entry) int {
 	var last int
 	switch e.Kind {
 	case Stopped, Stalled, ReadAgain:
 		last = list.lastOf(Stopped, Stalled, ReadAgain, Omitted)
-	case Raised, Restored, RaiseUndone:
-		last = list.lastOf(Raised, RaisedAgain, Restored, RaiseUndone, Omitted)
+	case Raised, Restored, RaiseUndone, Lowered, LoweringUndone:
+		last = list.lastOf(Raised, RaisedAgain, Restored, RaiseUndone, Lowered, LoweringUndone, Omitted)
 	default:
 		return -1
 	}
@@ -62,7 +62,8 @@ func (list entries) continuedBy(e *Entry) int {
 		return -1
 	}
 	isClose := e.At.Sub(list[last].end()) <= followsWithin && list[last].At.Sub(e.end()) <= followsWithin
-	if !isClose {
+	isSameTopic := slices.ContainsFunc(e.Topics.Names, func(name string) bool { return slices.Contains(list[last].Topics.Names, name) })
+	if !isClose || isSameTopic {
 		return -1
 	}
 	return last

@@ -33,6 +33,9 @@ const (
 	Restored    Kind = "restored"
 	RaiseUndone Kind = "raise_undone"
 
+	Lowered        Kind = "lowered"
+	LoweringUndone Kind = "lowering_undone"
+
 	OffsetsExpired Kind = "offsets_expired"
 	OffsetsSet     Kind = "offsets_set" // They had expired.
 	MovedPastLoss  Kind = "moved_past_loss"

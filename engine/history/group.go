@@ -29,12 +29,14 @@ type group struct {
 	// raises has the raises with an entry that were not lowered since, and undoneAt the time of the last entry RaiseUndone. Both are by topic.
 	raises   map[string]Raise
 	undoneAt map[string]model.Instant
+	// lowered has, by topic, the lowered limits with an entry that were not undone since.
+	lowered map[string][]LimitChange
 	// gapsUntil is the end of the last gap that has an entry.
 	gapsUntil model.Instant
 }
 
 func newGroup(name string) *group {
-	return &group{Group: name, raises: map[string]Raise{}, undoneAt: map[string]model.Instant{}}
+	return &group{Group: name, raises: map[string]Raise{}, undoneAt: map[string]model.Instant{}, lowered: map[string][]LimitChange{}}
 }
 
 // followPairs adds the entries about the group's offsets. buffer is reused for the forecasts.
@@ -95,7 +97,7 @@ func placeOf(kind Kind) int {
 	switch kind {
 	case Began, Gap:
 		return 0
-	case Stopped, Stalled:
+	case Stopped, Stalled, Lowered, LoweringUndone:
 		return 1
 	case ReadAgain:
 		return 3

@@ -86,9 +86,10 @@ func (g *group) noteRestores(p *Poll, b *batch) {
 		return
 	}
 	for _, topic := range slices.Sorted(maps.Keys(restored)) {
+		byProtect := g.raises[topic].ByProtect && p.RestoredByProtect[topic]
 		delete(g.raises, topic)
 		if !g.noteUndone(p, topic, b) {
-			b.add(Entry{Kind: Restored, At: p.Now, Topics: oneTopic(topic), Limits: restored[topic]})
+			b.add(Entry{Kind: Restored, At: p.Now, Topics: oneTopic(topic), Limits: restored[topic], ByProtect: byProtect})
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/plan"
 )
 
 // maxGaps is how many gaps in polling are kept for the groups that warn later.
@@ -27,6 +28,10 @@ type Poll struct {
 	// Raises has the raised retentions, and Undone when a needed raise was undone. Both are by topic.
 	Raises map[string]Raise
 	Undone map[string]model.Instant
+	// Lowered has, by topic, the limits that were lowered lately.
+	Lowered map[string][]plan.Lowering
+	// RestoredByProtect has the topics whose last change of retention was a restore by protect.
+	RestoredByProtect map[string]bool
 }
 
 // History is what has happened to one group.
@@ -160,6 +165,7 @@ func (r *Recorder) follow(g *group, p *Poll, ended []Firing, sums map[string]map
 	if sums != nil {
 		g.followLosses(sums[g.Group], b)
 	}
+	g.followLowerings(p, b)
 	g.noteRestores(p, b)
 	if g.positions == nil {
 		return
@@ -174,6 +180,7 @@ func (r *Recorder) follow(g *group, p *Poll, ended []Firing, sums map[string]map
 			*b = append(*b, open[i].entry(verdicts, p.Now))
 		}
 	}
+	g.noteLowerings(p, verdicts, b)
 	g.noteRaises(p, verdicts, b)
 	if p.HasWatched {
 		g.followPairs(p, verdicts, &r.pairs, b)

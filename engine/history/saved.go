@@ -30,6 +30,7 @@ type saved struct {
 	FirstLossAt model.Instant            `json:"la,omitempty"`
 	Raises      map[string]Raise         `json:"r,omitempty"`
 	UndoneAt    map[string]model.Instant `json:"u,omitempty"`
+	Lowered     map[string][]LimitChange `json:"lw,omitempty"`
 	GapsUntil   model.Instant            `json:"gu,omitempty"`
 }
 
@@ -65,7 +66,7 @@ func (r *Recorder) Save() (lines []json.RawMessage) {
 func (g *group) toSaved(firing []Firing) saved {
 	s := saved{
 		Group: g.Group, Entries: g.Entries, Incomplete: g.Incomplete, PagedAt: g.pagedAt, IsFollowed: g.positions != nil,
-		Missed: g.missed, Lost: g.lost, FirstLossAt: g.firstLossAt, Raises: g.raises, UndoneAt: g.undoneAt, GapsUntil: g.gapsUntil,
+		Missed: g.missed, Lost: g.lost, FirstLossAt: g.firstLossAt, Raises: g.raises, UndoneAt: g.undoneAt, Lowered: g.lowered, GapsUntil: g.gapsUntil,
 	}
 	if !utf8.ValidString(g.Group) {
 		s.Group, s.RawGroup = "", []byte(g.Group)
@@ -110,6 +111,7 @@ func (s *saved) toGroup(name string) *group {
 	g.Entries, g.Incomplete, g.pagedAt = s.Entries, s.Incomplete, s.PagedAt
 	g.missed, g.lost, g.firstLossAt, g.gapsUntil = s.Missed, s.Lost, s.FirstLossAt, s.GapsUntil
 	maps.Copy(g.raises, s.Raises)
+	maps.Copy(g.lowered, s.Lowered)
 	maps.Copy(g.undoneAt, s.UndoneAt)
 	if s.IsFollowed {
 		g.positions = positions{}

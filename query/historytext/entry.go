@@ -59,7 +59,7 @@ func textOf(e *history.Entry, showsSpread bool) sentence.Text {
 		return lossText(e)
 	case history.Skipped:
 		return sentence.Format("Its offsets jumped over about %s of %s, which it may have skipped.", records(e.Count), topics)
-	case history.Raised, history.RaisedAgain, history.Restored:
+	case history.Raised, history.RaisedAgain, history.Restored, history.Lowered, history.LoweringUndone:
 		return sentence.Join(" ", retentionText(e), spread)
 	case history.RaiseUndone:
 		const cure = "Make the raise where the topic is defined, as in Terraform or Strimzi."
@@ -155,6 +155,10 @@ func retentionText(e *history.Entry) sentence.Text {
 		verb = "raised further"
 	case history.Restored:
 		verb = "set back"
+	case history.Lowered:
+		verb = "lowered"
+	case history.LoweringUndone:
+		verb = "raised, which undid the lowering"
 	}
 	if e.ByProtect {
 		verb += " by protect"

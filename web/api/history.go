@@ -41,6 +41,7 @@ type jsonEntry struct {
 	//   - `warned`, `paged`, `page_ended` (a warning remains) and `alerts_ended` come after the same waits as in the Prometheus rules.
 	//   - `first_loss`, `last_loss` and `skipped`. The count of `last_loss` includes every loss from the first on.
 	//   - `raised`, `raised_again`, `restored`, and `raise_undone` if a group still needs the raise.
+	//   - `lowered`, for a retention that was lowered during an incident or in the day before, and `lowering_undone`.
 	//   - `offsets_expired`, `offsets_set` (after an expiry), `moved_past_loss`, `moved_back` and `moved_forward` (without a
 	//     member). Kafka does not show who moved the offsets.
 	//   - `gap` stands for more than three poll intervals without a successful poll, `began` for a start without a saved history,

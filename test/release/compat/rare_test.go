@@ -41,7 +41,7 @@ func (in *incident) addRareEvents() {
 var rareFields = map[string]string{
 	"group":      "u wt",
 	"habits":     "r.b.p.p r.b.t.p r.r.p r.t.p.p r.t.t.p",
-	"history":    "e.g e.o e.s gb i.o ps.r",
+	"history":    "e.g e.o e.s gb i.o lw.lowered.f ps.r",
 	"incident":   "f.re f.st m o",
 	"loss":       "be cl mm nc os rp.p su td us",
 	"pair":       "cl de dl.a dl.f m.d nt ob ot ro wk xa y.r z.d z.f",
