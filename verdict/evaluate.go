@@ -111,6 +111,7 @@ type evaluation struct {
 	planner  *plan.Planner
 	// groupLosses has, by group, the losses that are recent or whose skipped records can still be read.
 	groupLosses map[string]losses.OfGroup
+	counted     map[string]losses.OfGroup // This holds the result of countedLosses.
 	shared      shared
 
 	// verdicts are those of the report, sorted by key. During an evaluation, the later ones are not judged yet.

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // riskFinder lists the risks of a group on a topic. expiry.go, late.go, missing.go and ending.go each add one kind.
@@ -19,6 +20,9 @@ func (rf *riskFinder) add(c condition) { rf.conditions = append(rf.conditions, c
 // partitions are unknown, or if an external offset source lists a partition that the cluster does not have.
 func (rf *riskFinder) findConditions() {
 	for _, f := range rf.pairs {
+		if unread.WasHandedOver(f) {
+			continue
+		}
 		first := len(rf.conditions)
 		rf.addConditions(f)
 		rf.addLateness(f)

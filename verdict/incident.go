@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"slices"
-	"sync"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
@@ -194,11 +193,9 @@ type incidentFolder struct {
 }
 
 func newIncidentFolder(e *evaluation) *incidentFolder {
-	counts := func(loss *losses.Record) bool { return !loss.OnlyListed() || loss.Skip().IsRisk() }
 	return &incidentFolder{
 		now: e.now, snapshot: e.snapshot, readers: e.readers, address: e.in.Address, onSidecar: e.in.Part.LeadersOf.IsKnown(),
-		shared: e.shared, currentLosses: e.groupLosses,
-		countedLosses: sync.OnceValue(func() map[string]losses.OfGroup { return losses.ByGroup(e.report.Losses, counts) }),
+		shared: e.shared, currentLosses: e.groupLosses, countedLosses: e.countedLosses,
 	}
 }
 

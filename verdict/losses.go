@@ -20,6 +20,25 @@ func (e *evaluation) currentLosses() map[string]losses.OfGroup {
 	})
 }
 
+// countedLosses returns, by group, the losses of any age that can count in a total.
+func (e *evaluation) countedLosses() map[string]losses.OfGroup {
+	if e.counted == nil {
+		e.counted = losses.ByGroup(e.report.Losses, func(loss *losses.Record) bool { return !loss.OnlyListed() || loss.Skip().IsRisk() })
+	}
+	return e.counted
+}
+
+// lossesToCount returns the losses whose offsets a message counts: the current ones, and the older ones that were still open
+// during the alert.
+func (s *situation) lossesToCount() losses.OfGroup {
+	all := slices.Clone(s.countedLosses()[s.Group].OnTopic(s.Topic))
+	return slices.DeleteFunc(all, func(loss *losses.Record) bool {
+		closedDuringIt := func(a Alert) bool { return a.Name == RecordsLost && loss.ClosedAt > a.state.Since }
+		isCurrent := slices.Contains(s.losses.OnPartition(loss.Partition), loss) && s.isCurrent(loss)
+		return !isCurrent && !slices.ContainsFunc(s.previous, closedDuringIt)
+	})
+}
+
 // isRecent reports whether a loss has grown so recently that it still pages.
 func (s *situation) isRecent(loss *losses.Record) bool {
 	return s.now.Sub(loss.Updated).Duration() < threshold.RecentLoss

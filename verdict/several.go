@@ -23,8 +23,9 @@ type Several struct {
 	IsRestored bool
 	// CausesDiffer is set if another topic is at risk for another cause.
 	CausesDiffer bool
-	// Skipped counts the offsets that the group may have skipped, and has not read again.
-	Skipped int64
+	// Skipped counts the offsets that the group may have skipped, and has not read again. SkippedIsBound is as Jump.IsBound.
+	Skipped        int64
+	SkippedIsBound bool
 	// Expired counts the topics whose offsets have expired, and Threat.Expiry.Unread is the total for those. UnreadIsPartial is set
 	// if one of them has no figure.
 	Expired         int
@@ -47,6 +48,7 @@ type incidentTotals struct {
 	// hasExact and hasEstimate say how the deleted offsets were counted.
 	hasExact, hasEstimate bool
 	skipped, readable     int64
+	skippedIsBound        bool
 	deletedBeforeJump     int64
 }
 
@@ -84,6 +86,7 @@ func (f *incidentFolder) totalsOf(in *Incident) (t incidentTotals) {
 		}
 		if skip := loss.Skip(); skip.WasSuspected || skip.IsRisk() {
 			t.skipped = model.Sum(t.skipped, losses.OffsetRange{From: loss.Skipped.From, To: loss.UnreadTo()}.Len())
+			t.skippedIsBound = t.skippedIsBound || loss.AfterGap
 			t.readable = model.Sum(t.readable, loss.UnreadInLog().Len())
 			t.deletedBeforeJump = model.Sum(t.deletedBeforeJump, loss.Deleted.Len())
 		}
@@ -134,7 +137,7 @@ func (f *incidentFolder) describeGroup(a *Alert, members topicAlerts, totals *in
 	}
 
 	several := &Several{
-		Topics: own.topics(), Urgent: urgent.verdict.Topic, AtRisk: len(atRisk.topics()), Skipped: totals.skipped,
+		Topics: own.topics(), Urgent: urgent.verdict.Topic, AtRisk: len(atRisk.topics()), Skipped: totals.skipped, SkippedIsBound: totals.skippedIsBound,
 		PartlyEstimated: totals.hasExact && totals.hasEstimate, OnSidecar: f.onSidecar,
 	}
 	switch a.id() {
@@ -154,6 +157,7 @@ func (f *incidentFolder) describeGroup(a *Alert, members topicAlerts, totals *in
 	d.Threat.Lost = totals.lostRecords(covered)
 	if d.Threat.Jump != nil {
 		d.Threat.Jump = new(*d.Threat.Jump)
+		d.Threat.Jump.IsBound = totals.skippedIsBound
 		d.Threat.Jump.Skipped, d.Threat.Jump.Readable, d.Threat.Jump.Deleted = totals.skipped, totals.readable, totals.deletedBeforeJump
 	}
 	for _, m := range covered {

@@ -103,6 +103,7 @@ type LostRecords struct {
 	Offsets    int64 // Offsets is 0 if their number is unknown.
 	Backfill   int64 // Backfill also counts the skipped offsets that were deleted since. It is 0 if there are none.
 	IsEstimate bool
+	IsBound    bool // IsBound is set if the group may have read many of Offsets while no poll watched it.
 	CanGrow    bool // CanGrow is set if further deletions will add to Offsets.
 	Recreated  bool // Recreated is set if the topic was deleted and created again.
 	WereNotDue bool // WereNotDue is set if the retention does not explain their deletion.
@@ -116,6 +117,7 @@ type Jump struct {
 	// Deleted counts the offsets that were gone before the jump, Skipped those that it passed, and Readable those of them
 	// that are still in the log.
 	Deleted, Skipped, Readable int64
+	IsBound                    bool // IsBound is set if the jump may have ended long before the commit that a poll saw.
 	AfterExpiry                bool // AfterExpiry is set if the group's offsets had expired.
 	Unwatched                  bool // Unwatched is set if no exporter could watch the group at the time.
 	BeyondEnd                  bool // BeyondEnd is set if the group's offsets were beyond the log end.
@@ -260,15 +262,15 @@ func deletionOf(s *situation, c *condition) *Deletion {
 // lostRecords sums up the current losses. It returns nil if the group has only skipped records, and all are still in the log.
 func lostRecords(s *situation, c *condition) *LostRecords {
 	sum := lossSum{WereNotDue: s.lostBeforeDue(), CanGrow: c.risk == Losing || c.risk == Retention}
-	for _, loss := range s.losses {
-		if s.isCurrent(loss) {
-			sum.add(loss)
-			// A group that is overtaken again and again may also have had gaps that were too small to detect.
-			isOneOfASeries := !s.isRecent(loss) && !s.hasNotMovedPast(loss) && len(s.losses.OnPartition(loss.Partition)) > 1
-			sum.IsEstimate = sum.IsEstimate || isEstimate(loss) || isOneOfASeries
-			sum.CanGrow = sum.CanGrow || s.hasNotMovedPast(loss)
-			sum.Recreated = sum.Recreated || loss.TopicDeleted
-		}
+	counted := s.lossesToCount()
+	for _, loss := range counted {
+		sum.add(loss)
+		// A group that is overtaken again and again may also have had gaps that were too small to detect.
+		hasOthers := len(s.losses.OnPartition(loss.Partition)) > 1 || len(counted.OnPartition(loss.Partition)) > 1
+		isOneOfASeries := !s.isRecent(loss) && !s.hasNotMovedPast(loss) && hasOthers
+		sum.IsEstimate = sum.IsEstimate || isEstimate(loss) || isOneOfASeries
+		sum.CanGrow = sum.CanGrow || s.hasNotMovedPast(loss)
+		sum.Recreated = sum.Recreated || loss.TopicDeleted
 	}
 	lost := sum.result()
 	if lost.Offsets == 0 && lost.Backfill == 0 && slices.ContainsFunc(s.losses, (*losses.Record).HasSignOfSkip) {
@@ -285,6 +287,7 @@ type lossSum struct {
 
 func (sum *lossSum) add(loss *losses.Record) {
 	sum.Offsets = model.Sum(sum.Offsets, loss.Lost)
+	sum.IsBound = sum.IsBound || loss.AfterGap && loss.Lost > 0
 	sum.gone = model.Sum(sum.gone, loss.Account().GoneRecords)
 	sum.deletedAtOnce = model.Sum(sum.deletedAtOnce, loss.Deleted.Len())
 }
@@ -310,6 +313,7 @@ func jumpOf(s *situation) *Jump {
 			readable := loss.Account().Readable
 			jump.Skipped = model.Sum(jump.Skipped, int64(readable.To-loss.Skipped.From))
 			jump.Readable = model.Sum(jump.Readable, readable.Len())
+			jump.IsBound = jump.IsBound || loss.AfterGap
 			jump.FellShort = jump.FellShort || skip.State == losses.SkipRewoundShort
 			jump.BeyondEnd = jump.BeyondEnd || loss.BeyondEnd
 			jump.OnAddedPartition = jump.OnAddedPartition || loss.AddedAt != 0

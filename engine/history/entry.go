@@ -58,7 +58,8 @@ type Entry struct {
 	Topics    Topics `json:"t,omitzero"`
 	// Count is the number of records, or for Omitted that of the entries. For LastLoss it includes all losses from the
 	// first one on. It is 0 if it is unknown.
-	Count int64 `json:"n,omitempty"`
+	Count   int64 `json:"n,omitempty"`
+	IsBound bool  `json:"b,omitempty"` // IsBound is set if Count is only an upper bound.
 
 	// Alert and Cause are those of the most urgent topic.
 	Alert verdict.AlertName `json:"al,omitempty"`
@@ -92,6 +93,7 @@ func (e *Entry) include(other Entry) {
 	}
 	e.Topics = e.Topics.with(other.Topics)
 	e.Count += other.Count
+	e.IsBound = e.IsBound || other.IsBound
 }
 
 // maxNames is how many topics an entry names.

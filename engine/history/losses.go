@@ -17,9 +17,11 @@ type missed struct {
 
 	// These are when the first and the last deletion and the last skip were detected.
 	firstAt, lastAt, skippedAt model.Instant
+	isBound                    bool // It is set if some of the counts are only upper bounds.
 }
 
 func (m *missed) add(r *losses.Record) {
+	m.isBound = m.isBound || r.AfterGap
 	if r.Lost > 0 {
 		m.Deleted += r.Lost
 		m.firstAt, m.lastAt = min(cmp.Or(m.firstAt, r.At), r.At), max(m.lastAt, r.Updated)
@@ -35,7 +37,7 @@ func missedByGroup(records []losses.Record, wanted func(group string) bool) map[
 	sums := map[string]map[string]missed{}
 	for i := range records {
 		r := &records[i]
-		if !wanted(r.Group) {
+		if r.HandedOver || !wanted(r.Group) {
 			continue
 		}
 		if sums[r.Group] == nil {
@@ -54,14 +56,14 @@ func (g *group) followLosses(sums map[string]missed, b *batch) {
 	for _, topic := range slices.Sorted(maps.Keys(sums)) {
 		last, sum := g.missed[topic], sums[topic]
 		if sum.Deleted > last.Deleted {
-			e := Entry{Kind: FirstLoss, At: sum.lastAt, Topics: oneTopic(topic), Count: sum.Deleted - last.Deleted}
+			e := Entry{Kind: FirstLoss, At: sum.lastAt, Topics: oneTopic(topic), Count: sum.Deleted - last.Deleted, IsBound: sum.isBound}
 			if last.Deleted == 0 {
 				e.At, e.Until = sum.firstAt, sum.lastAt
 			}
 			loss.include(e)
 		}
 		if sum.Skipped > last.Skipped {
-			b.add(Entry{Kind: Skipped, At: sum.skippedAt, Topics: oneTopic(topic), Count: sum.Skipped - last.Skipped})
+			b.add(Entry{Kind: Skipped, At: sum.skippedAt, Topics: oneTopic(topic), Count: sum.Skipped - last.Skipped, IsBound: sum.isBound})
 		}
 	}
 	g.missed = sums
@@ -79,10 +81,10 @@ func (g *group) followLosses(sums map[string]missed, b *batch) {
 		loss.Topics, loss.Count = Topics{}, 0
 	}
 	if isFirst {
-		b.add(Entry{Kind: FirstLoss, At: loss.At, Topics: loss.Topics, Count: loss.Count})
+		b.add(Entry{Kind: FirstLoss, At: loss.At, Topics: loss.Topics, Count: loss.Count, IsBound: loss.IsBound})
 	}
 	if !isFirst || !isOneLoss {
-		b.add(Entry{Kind: LastLoss, At: loss.end(), Topics: loss.Topics, Count: g.lost})
+		b.add(Entry{Kind: LastLoss, At: loss.end(), Topics: loss.Topics, Count: g.lost, IsBound: loss.IsBound})
 	}
 }
 
@@ -92,6 +94,8 @@ type Totals struct {
 	Deleted int64
 	// IsEstimate is set if the group may have read a few of those, because no poll saw its last commit before the deletion.
 	IsEstimate bool
+	// IsBound is set if Deleted and Skipped are only upper bounds.
+	IsBound bool
 	// Skipped are those that the group jumped over, was too slow to have read, and has not gone back to. It is an estimate.
 	Skipped int64
 	// InDoubt are the further offsets that it may have missed.
@@ -104,10 +108,13 @@ type Totals struct {
 	Growing bool
 }
 
-// TotalsOf sums up the loss records of a report that are of one group.
+// TotalsOf sums up the loss records of a report that are of one group. It leaves out what the group need not read after a handover.
 func TotalsOf(records []*losses.Record) (t Totals) {
 	topics := map[string]bool{}
 	for _, r := range records {
+		if r.HandedOver {
+			continue
+		}
 		account := r.Account()
 		if r.ReadByOverride { // The operator has said that the group reads such a range.
 			account.InDoubtRecords, account.Readable = 0, losses.OffsetRange{}
@@ -119,6 +126,7 @@ func TotalsOf(records []*losses.Record) (t Totals) {
 		t.Deleted += r.Lost
 		t.IsEstimate = t.IsEstimate || r.Lost > 0 && (r.Inferred || r.TopicDeleted || r.Lost != r.Deleted.Len())
 		t.Skipped += skipped
+		t.IsBound = t.IsBound || r.AfterGap && r.Lost+skipped > 0
 		t.InDoubt += max(0, account.InDoubtRecords-skipped)
 		t.Readable += account.Readable.Len()
 		t.Growing = t.Growing || r.AtGap

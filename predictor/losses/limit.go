@@ -132,7 +132,7 @@ func (r *Record) absorb(earlier *Record) bool {
 	r.Deleted.From, r.FromTime, r.Presumed = first.Gone.From, first.FromTime, 0
 	r.Lost += earlier.Lost
 	r.Uncounted += earlier.Uncounted
-	r.Inferred = r.Inferred || earlier.Inferred
+	r.Inferred, r.AfterGap = r.Inferred || earlier.Inferred, r.AfterGap || earlier.AfterGap
 	return true
 }
 

@@ -87,7 +87,7 @@ func (r *Record) extend(later *Record) {
 	r.AutoReset, r.Unsuspected, r.BeyondEnd = later.AutoReset, later.Unsuspected, later.BeyondEnd
 	r.StartUnseen, r.Overshot, r.AddedAt = later.StartUnseen, later.Overshot, later.AddedAt
 	r.Expired = r.Expired || later.Expired
-	r.Early = r.Early || later.Early
+	r.Early, r.AfterGap = r.Early || later.Early, r.AfterGap || later.AfterGap
 	r.TopicDeleted = later.TopicDeleted
 	r.Updated, r.ClosedAt = later.Updated, 0
 }

@@ -53,6 +53,9 @@ type Record struct {
 	MaybeRead bool `json:"mr,omitempty"`
 	// Unwatched is true if the group moved on while no exporter watched it. It may then have read both ranges, so Lost is 0.
 	Unwatched bool `json:"uw,omitempty"`
+	// AfterGap is true if no poll watched the group for a while before the commit that showed the loss. It may have gone on
+	// long before, so Lost and Skipped are only upper bounds.
+	AfterGap bool `json:"ag,omitempty"`
 	// AutoReset is true if polls saw the group's offset expired or below the log start, and a consumer then committed at
 	// the log end. Its auto.offset.reset has decided whether it skipped or read the Skipped range.
 	AutoReset bool `json:"ar,omitempty"`
@@ -74,6 +77,8 @@ type Record struct {
 	// NeverCommitted is true if the group had never committed on the partition. It may have read the offsets, or may not need them,
 	// so Lost is 0.
 	NeverCommitted bool `json:"nc,omitempty"`
+	// HandedOver is true if the group was keeping up when another generated ID took over, so that it need not read.
+	HandedOver bool `json:"ho,omitempty"`
 	// Early is true if some of the offsets were not due under the topic's retention, as after DeleteRecords.
 	Early bool `json:"ea,omitempty"`
 	// Expired is true if the group's committed offset had expired.

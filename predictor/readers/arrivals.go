@@ -130,7 +130,7 @@ func (rs *Set) observeArrival(key model.PairKey, a arrival, r evidence) {
 		pair := &pairstate.Pair{}
 		pair.ObserveArrival(&a.part.State, a.NewRecords, rs.hasRunningMember(key))
 		if r.expiredAt != 0 && !rs.rules.mustRead(key.Reader()) {
-			pair.ExpireAssumed(a.part.State.Log(), r.expiredAt, r.dueAt)
+			pair.ExpireAssumed(a.part.State.Log(), r.expiredAt, r.dueAt, rs.sendsEpochs(key.Reader()))
 		}
 		m := pair.Save(key, rs.saved.at)
 		m.Ago = rs.saved.at.Sub(max(r.expiredAt, r.readAt))
@@ -207,6 +207,16 @@ func (rs *Set) pairsOn(reader model.ReaderKey) iter.Seq2[model.PairKey, *pairsta
 			}
 		}
 	}
+}
+
+// sendsEpochs reports whether a group's last commit on some partition of a topic had a leader epoch.
+func (rs *Set) sendsEpochs(reader model.ReaderKey) bool {
+	for _, pair := range rs.pairsOn(reader) {
+		if pair.LastCommit().HasEpoch() {
+			return true
+		}
+	}
+	return false
 }
 
 // commitIntervalOn returns the longest usual time between a group's commits on a partition of a topic, or 0.

@@ -46,6 +46,7 @@ func (rs *Set) recordLosses(key model.PairKey, g *model.Group, found []pairstate
 			FromTime:     loss.FromTime,
 			MayBeMarkers: loss.MayBeMarkers,
 			Unwatched:    loss.Unwatched,
+			AfterGap:     loss.AfterGap || loss.Unwatched,
 		}
 		if loss.Uncounted {
 			r.Uncounted = r.Lost
@@ -99,6 +100,10 @@ func (rs *Set) reportLoss(stored *losses.Record, now model.Instant) losses.Recor
 		stored.FromTime = firstTimestamp.Or(0)
 	}
 	stored.ReadByOverride = stored.IsExplainedByEarliest() && (rs.startsAtEarliest(stored.Key().Reader()) || rs.isReadByDuration(stored))
+	if pair := rs.pairs.get(stored.Key()); pair != nil {
+		isAfterItsEnd := stored.Deleted.From >= pair.OffsetValue()
+		stored.HandedOver = isAfterItsEnd && pair.Activity().KeptUp && !pair.Required()
+	}
 	r := *stored
 	if part != nil {
 		rs.compareWithLog(&r, part, now)

@@ -128,7 +128,7 @@ func (rs *Set) observeAssumed() {
 		isOwnPartition := !hasGivenUp[reader] && part.State.ID() == pair.TopicID() && !rs.siblingReads(key)
 		switch readAt, dueAt, expired := rs.expiredWithTopic(reader, pair); {
 		case isOwnPartition && expired:
-			pair.ExpireAssumed(part.State.Log(), readAt, dueAt)
+			pair.ExpireAssumed(part.State.Log(), readAt, dueAt, rs.sendsEpochs(reader))
 		case isOwnPartition && (usesTopic[reader] || staysOnTopic[reader]):
 			rs.observeStillUncommitted(key, pair, part)
 		default:

@@ -100,6 +100,7 @@ func (t *Topic) AssumedPair(present model.Topic, o Offset, readAt model.Instant)
 	}
 	if t.IsRecreated(present) {
 		saved.Added, saved.OldTopicReadAt = true, t.SeenAt
+		saved.HasEpoch = slices.ContainsFunc(t.Offsets, func(old Offset) bool { return old.HasEpoch })
 	}
 	return pairstate.Restore(saved, readAt)
 }

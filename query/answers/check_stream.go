@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/unread"
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/plan"
 )
@@ -210,6 +211,7 @@ func checkPairs(report *forecast.Report, within model.Millis) *checkedPairs {
 	p := &checkedPairs{report: report, within: within, unreadableGroups: report.UnreadableGroups(), atRisk: map[model.ReaderKey]bool{}}
 	for i, f := range report.All() {
 		switch r, atRisk, unsure := advice.RiskOf(*f, report.At, within); {
+		case unread.WasHandedOver(f): // It need not read.
 		case atRisk:
 			if len(p.risks) == cap(p.risks) {
 				p.risks = slices.Grow(p.risks, min(len(p.risks), report.Len()-i)) // append would copy long lists more often

@@ -58,7 +58,7 @@ func textOf(e *history.Entry, showsSpread bool) sentence.Text {
 	case history.FirstLoss, history.LastLoss:
 		return lossText(e)
 	case history.Skipped:
-		return sentence.Format("Its offsets jumped over about %s of %s, which it may have skipped.", records(e.Count), topics)
+		return sentence.Format("Its offsets jumped over %s of %s, which it may have skipped.", records(e.Count, upToOr(e.IsBound, "about ")), topics)
 	case history.Raised, history.RaisedAgain, history.Restored, history.Lowered, history.LoweringUndone:
 		return sentence.Join(" ", retentionText(e), spread)
 	case history.RaiseUndone:
@@ -88,7 +88,17 @@ func textOf(e *history.Entry, showsSpread bool) sentence.Text {
 	return sentence.Name(string(e.Kind)) // A newer exporter has saved it.
 }
 
-func records(count int64) sentence.Text { return sentence.Words(human.Count(count, "record")) }
+func records(count int64, prefix string) sentence.Text {
+	return sentence.Words(prefix + human.Count(count, "record"))
+}
+
+// upToOr returns the words before a count.
+func upToOr(isBound bool, otherwise string) string {
+	if isBound {
+		return "up to "
+	}
+	return otherwise
+}
 
 // TopicsText returns, for example, "orders" or "50 topics (a, b, c and 47 more)".
 func TopicsText(topics history.Topics) sentence.Text {
@@ -141,11 +151,11 @@ func lossText(e *history.Entry) sentence.Text {
 	topics := TopicsText(e.Topics)
 	switch {
 	case e.Kind == history.LastLoss:
-		return sentence.Format("%s. That made %s since the first loss.", sentence.Join(", on ", sentence.Words("It last lost records"), topics), records(e.Count))
+		return sentence.Format("%s. That made %s since the first loss.", sentence.Join(", on ", sentence.Words("It last lost records"), topics), records(e.Count, upToOr(e.IsBound, "")))
 	case e.Count == 0:
 		return sentence.Words("It first lost records.")
 	}
-	return sentence.Format("It first lost records: %s on %s.", sentence.Words(human.Int(e.Count)), topics)
+	return sentence.Format("It first lost records: %s on %s.", sentence.Words(upToOr(e.IsBound, "")+human.Int(e.Count)), topics)
 }
 
 func retentionText(e *history.Entry) sentence.Text {

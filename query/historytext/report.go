@@ -78,12 +78,12 @@ func MissedText(t history.Totals) string {
 	var clauses []string
 	switch {
 	case t.IsEstimate:
-		clauses = append(clauses, "lost about "+human.Count(t.Deleted, "record")+" that Kafka deleted unread")
+		clauses = append(clauses, "lost "+upToOr(t.IsBound, "about ")+human.Count(t.Deleted, "record")+" that Kafka deleted unread")
 	case t.Deleted > 0:
 		clauses = append(clauses, "lost "+human.Count(t.Deleted, "record")+" that Kafka deleted unread")
 	}
 	if t.Skipped > 0 {
-		clauses = append(clauses, "skipped about "+human.Count(t.Skipped, "record"))
+		clauses = append(clauses, "skipped "+upToOr(t.IsBound, "about ")+human.Count(t.Skipped, "record"))
 	}
 	switch {
 	case t.InDoubt > 0 && len(clauses) > 0:

@@ -52,6 +52,8 @@ type Incident struct {
 	topics history.Topics
 	losses []*losses.Record
 	totals history.Totals
+	// hadOpenLoss is set if some loss could grow or be read during the incident, even one that counts for an earlier incident.
+	hadOpenLoss bool
 }
 
 func (m *maker) alerts() []Alert {
@@ -89,7 +91,11 @@ func (m *maker) incidents() []Incident {
 		}
 	}
 	for _, loss := range slices.Backward(m.Losses("", "")) {
-		if loss.Updated >= m.from && !loss.MayBeMarkers && m.choice.HasReader(loss.Group, loss.Topic) {
+		if loss.MayBeMarkers || !m.choice.HasReader(loss.Group, loss.Topic) {
+			continue
+		}
+		noteOpenLoss(byGroup[loss.Group], loss)
+		if loss.Updated >= m.from {
 			byGroup[loss.Group] = withLoss(byGroup[loss.Group], loss)
 		}
 	}
@@ -131,6 +137,15 @@ func incidentOf(in history.Incident) Incident {
 
 // alertDelay is how long after a loss its alert may begin.
 const alertDelay = model.Millis(20 * 60_000)
+
+// noteOpenLoss marks the incidents during which a loss was open.
+func noteOpenLoss(all []Incident, loss *losses.Record) {
+	hasMissed := history.TotalsOf([]*losses.Record{loss}).Topics > 0
+	for i := range all {
+		wasOpen := loss.At <= all[i].Ended.Or(model.Forever) && all[i].Began.Or(0) <= cmp.Or(loss.ClosedAt, model.Forever)
+		all[i].hadOpenLoss = all[i].hadOpenLoss || hasMissed && wasOpen
+	}
+}
 
 // withLoss adds a loss to the incident in which it was detected, or else to the one entry for a group's losses without an alert.
 func withLoss(all []Incident, loss *losses.Record) []Incident {

@@ -157,6 +157,8 @@ func (r *Report) incidentLine(in Incident) Line {
 	missed := "It missed no record."
 	if in.totals.Topics > 0 {
 		missed = "It " + historytext.MissedText(in.totals) + "."
+	} else if in.hadOpenLoss {
+		missed = "The records that it may have missed count for an earlier incident."
 	}
 	if in.Severity == "" {
 		return Line{Group: in.Group, Text: sentence.Words("had a loss without an alert, first at " + minute(in.Began) + ". " + missed)}

@@ -82,7 +82,7 @@ func (g Group) reason(f *forecast.Pair) Reason {
 	switch markers := f.Backlog.Markers; {
 	case g.Requirement.Exempt():
 		return Exempt
-	case isRetired && f.Unconsumed.KeptUp:
+	case WasHandedOver(f) && !isRequired:
 		return HandedOver
 	case g.IsVisitor && !isRequired:
 		return Visitor
@@ -108,6 +108,9 @@ func (g Group) reason(f *forecast.Pair) Reason {
 
 // SeemsRetired reports whether a group has probably stopped using a partition for good. That is a guess.
 func SeemsRetired(f *forecast.Pair) bool { return f.Status.Retired() }
+
+// WasHandedOver reports whether a group was keeping up when another generated ID took over, so that it need not read.
+func WasHandedOver(f *forecast.Pair) bool { return SeemsRetired(f) && f.Unconsumed.KeptUp }
 
 // Reads reports whether the group is expected to read the partition from a committed offset, or from an expired one. It
 // is false if that offset is just one below the log start (SingleOffsetGap), because the one deleted offset may have

@@ -110,8 +110,14 @@ func (c *LastCommit) HasEpoch() bool { return (c.seen || c.inferred) && c.epoch 
 // Seen reports whether this process knows of a commit.
 func (c *LastCommit) Seen() bool { return c.seen }
 
-// MarkSeen records that the group has committed on this partition. It stores neither an offset nor a commit time.
-func (c *LastCommit) MarkSeen() { c.seen = true }
+// MarkSeen records that the group has committed on this partition. It stores neither an offset nor a commit time. hasEpoch
+// says whether the group's commits are known to have a leader epoch.
+func (c *LastCommit) MarkSeen(hasEpoch bool) {
+	c.seen = true
+	if !hasEpoch {
+		c.epoch = -1
+	}
+}
 
 // Offset returns the committed offset.
 func (c *LastCommit) Offset() model.Offset { return c.offset }

@@ -120,7 +120,7 @@ func Restore(s Saved, savedAt model.Instant) *Pair {
 		},
 		resets: resetDetector{nextTimestamp: s.NextTimestamp, purges: s.Purges, obsolete: s.Obsolete},
 	}
-	if !s.NoOffset {
+	if !s.NoOffset || s.HasEpoch { // A pair on a re-created topic has no offset, but knows that its client sends an epoch.
 		committed := s.Position
 		if s.Overshoot != nil {
 			committed = s.Overshoot.Committed

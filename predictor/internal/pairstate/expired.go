@@ -243,7 +243,7 @@ func (q *Pair) CountUnseenReturn(log *history.Log, from model.Offset, expired bo
 	if !passedHalf {
 		return nil
 	}
-	loss := Loss{At: now, From: from, To: unread, Skipped: passed, Inferred: true, MaybeRead: true, Expired: expired}
+	loss := Loss{At: now, From: from, To: unread, Skipped: passed, Inferred: true, MaybeRead: true, Expired: expired, AfterGap: true}
 	if q.pagesForSkipped(loss) {
 		q.counter.Last = now
 	}

@@ -27,6 +27,7 @@ type Loss struct {
 	// The group may have read the Skipped offsets after all, so they are not added to the skip counter.
 	MaybeRead bool
 	Unwatched bool // The group may have caught up while no poll watched it, so no offset counts as lost either.
+	AfterGap  bool // AfterGap is as in losses.Record.
 	// AutoReset marks a range that only repeats what the offsets show: the group had no valid offset, and then committed at
 	// the log end. Another Loss may have the same skipped offsets, with a verdict on whether they were read.
 	AutoReset bool

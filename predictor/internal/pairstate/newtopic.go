@@ -27,7 +27,7 @@ func (q *Pair) ExpireIfAway(emptyAt model.Instant) bool {
 	}
 	q.readAt = readAt
 	q.counter.setBaseline(q.counter.countedUpTo)
-	q.commit.MarkSeen()
+	q.commit.MarkSeen(q.commit.HasEpoch())
 	q.becomeExpired(0)
 	return true
 }

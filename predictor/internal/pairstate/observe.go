@@ -1,11 +1,14 @@
 package pairstate
 
 import (
+	"slices"
+
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/consumer"
 	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/logstate"
 	"kafka-retention-exporter/predictor/internal/lookup"
+	"kafka-retention-exporter/predictor/internal/reset"
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
@@ -75,8 +78,11 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 	q.consumer.Seed(poll.Group.Earlier[poll.Key], poll.Snapshot.Started, log.Poll())
 
 	losses = append(losses, q.followOvershoot(poll)...)
-	losses = append(losses, q.countJump(poll)...)
-	losses = append(losses, q.takePossibleSkip()...)
+	isAfterGap := reset.IsUnwatched(poll.Snapshot.Started.Sub(poll.previousPoll()), log.Poll())
+	for _, jump := range slices.Concat(q.countJump(poll), q.takePossibleSkip()) {
+		jump.AfterGap = isAfterGap
+		losses = append(losses, jump)
+	}
 
 	if commit, fresh := poll.Commit.FreshSince(poll.Snapshot.Started); fresh {
 		stands, firstRecord := q.HasOffset() && q.offset == commit.Offset, q.remainder.FirstRecord(q.offset)

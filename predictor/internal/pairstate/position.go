@@ -89,18 +89,18 @@ func (q *Pair) RestoreMarkers(firstRecord model.Offset, log *history.Log) {
 // RestoreExpired gives the pair an offset that another exporter process fetched at readAt and saved, and that has since
 // expired. dueAt is the earliest time of that expiry, or 0. The parameter left says whether the group has stopped reading this topic.
 func (q *Pair) RestoreExpired(topic model.TopicID, offset model.Offset, readAt, dueAt model.Instant, left bool) {
-	q.startOverAt(topic, offset, readAt)
+	q.startOverAt(topic, offset, readAt, q.commit.HasEpoch())
 	q.becomeExpired(dueAt)
 	q.activity.Left = left
 }
 
 // startOverAt is startOver for a pair that goes on from an offset, which a consumer is known to have used until readAt.
-func (q *Pair) startOverAt(topic model.TopicID, offset model.Offset, readAt model.Instant) {
+func (q *Pair) startOverAt(topic model.TopicID, offset model.Offset, readAt model.Instant, hasEpoch bool) {
 	counted := max(q.counter.countedUpTo, offset)
 	q.startOver(topic)
 	q.offset, q.readAt = offset, readAt
 	q.counter.setBaseline(counted)
-	q.commit.MarkSeen()
+	q.commit.MarkSeen(hasEpoch)
 	q.consumer.MarkReading()
 }
 

@@ -111,10 +111,10 @@ func (q *Pair) AwaitsFirstCommit() bool { return q.SawArrival() || q.Assumed() &
 func (q *Pair) ForgetAssumed() { q.startOver(q.topic) }
 
 // ExpireAssumed turns the assumed offset into an expired one, so that it is followed like the group's other offsets. Those were
-// last seen at readAt, and were due at dueAt.
-func (q *Pair) ExpireAssumed(log *history.Log, readAt, dueAt model.Instant) {
+// last seen at readAt, and were due at dueAt. hasEpoch says whether they had a leader epoch.
+func (q *Pair) ExpireAssumed(log *history.Log, readAt, dueAt model.Instant, hasEpoch bool) {
 	a, isRemainder := q.uncommon.assumption, q.hasOnlyRemainder(log)
-	q.startOverAt(q.topic, q.offset, readAt)
+	q.startOverAt(q.topic, q.offset, readAt, hasEpoch)
 	q.becomeAssumed(a)
 	q.becomeExpired(dueAt)
 	if isRemainder {

@@ -41,9 +41,9 @@ func (in *incident) addRareEvents() {
 var rareFields = map[string]string{
 	"group":      "u wt",
 	"habits":     "r.b.p.p r.b.t.p r.r.p r.t.p.p r.t.t.p",
-	"history":    "e.g e.o e.s gb i.o lw.lowered.f ps.r",
+	"history":    "e.b e.g e.o e.s gb i.o lw.lowered.f ps.r",
 	"incident":   "f.re f.st m o",
-	"loss":       "be cl mm nc os rp.p su td us",
+	"loss":       "ag be cl mm nc os rp.p su td us",
 	"pair":       "cl de dl.a dl.f m.d nt ob ot ro wk xa y.r z.d z.f",
 	"partition":  "f ls rs.d rs.g rs.m rs.u",
 	"raise":      "l.d n s",
