@@ -28,8 +28,8 @@ type companyOutcome struct{ losses, pagedInTime, needlessPages, warnings int }
 // docs/design/accuracy.md give those of the long form.
 var (
 	quickOutcomes = [2]companyOutcome{
-		{losses: 2, pagedInTime: 2, needlessPages: 3, warnings: 36},
-		{losses: 1, pagedInTime: 1, needlessPages: 0, warnings: 31},
+		{losses: 2, pagedInTime: 2, needlessPages: 3, warnings: 28},
+		{losses: 1, pagedInTime: 1, needlessPages: 0, warnings: 25},
 	}
 	fullOutcomes = [2]companyOutcome{
 		{losses: 37, pagedInTime: 37, needlessPages: 45, warnings: 501},
