@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 // change is a config change of one topic that a proxy passed on.
@@ -81,6 +83,14 @@ func (l *topic) awaitRestore() change {
 	l.s.t.Helper()
 	l.s.await(l.name+" is restored", func() bool { return len(l.restores()) > 0 && l.setting() == l.original() })
 	return l.restores()[0]
+}
+
+// awaitRestoreAfterDoubt is for a group that has started without a valid offset. Kafka does not show whether it has read its
+// first records, so the restore waits until the raised retention has deleted them.
+func (l *topic) awaitRestoreAfterDoubt() change {
+	l.s.t.Helper()
+	wait.Until(l.s.t, 2*patience, l.name+" gets its restore", func() bool { return len(l.restores()) > 0 })
+	return l.awaitRestore()
 }
 
 func (l *topic) wantChanges(raises, restores int) {

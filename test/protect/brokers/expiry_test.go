@@ -298,6 +298,6 @@ func idleUntilExpiry(s *stage) {
 	}
 	billing.rate.Store(overSeveralPolls)
 	billing.join()
-	orders.awaitRestore()
+	orders.awaitRestoreAfterDoubt()
 	billing.wantSaved()
 }

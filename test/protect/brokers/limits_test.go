@@ -37,7 +37,7 @@ func capIsReached(s *stage) {
 	s.wantAlertBy(loss, orders.failingPage("cap", "cap"))
 	s.sleep(10)
 	billing.wantLoss()
-	orders.awaitRestore()
+	orders.awaitRestoreAfterDoubt()
 }
 
 // The disk has no room until both topics need a step. The earlier floor belongs to the later name.

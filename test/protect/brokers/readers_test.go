@@ -63,10 +63,25 @@ func alreadyLosing(s *stage) {
 	}
 	billing.rate.Store(overSeveralPolls)
 	billing.join()
-	orders.awaitRestore()
 	if missed := billing.missed(); missed > start {
 		s.t.Errorf("it missed %d records, and only %d were deleted before the raise", missed, start)
 	}
+
+	// Only the running instance has seen the group jump from below the log start.
+	s.sleep(2 * releaseAfter)
+	doubt := "Kafka does not show whether group " + billing.group + " read or skipped"
+	status, _ = s.inspect("protect", "status")
+	s.wantText("the status", status, doubt, "auto_offset_reset: earliest")
+	refused, exit := s.run("protect", "release", "--all")
+	if s.wantText("the refusal", refused.log(), doubt, "--force"); exit == 0 || len(orders.restores()) > 0 {
+		s.t.Errorf("the release has exit code %d after the changes %v", exit, orders.changes())
+	}
+	if forced, exit := s.run("protect", "release", "--all", "--force"); exit != 0 {
+		s.t.Errorf("the forced release has exit code %d:\n%s", exit, forced.log())
+	}
+	s.awaitAlert(match{name: "ProtectFailing", severity: "warning", reason: "ended", saying: doubt})
+	s.wantNoAlert(match{name: "ProtectFailing", severity: "critical", reason: "ended"})
+	orders.wantSetting(orders.original())
 }
 
 // quietReturnsAt is 30 s after the original retention would have deleted the records of stopsAt.
@@ -119,7 +134,7 @@ func wantQuietRecovery(billing *consumer) {
 	s.wantFiring(pageBy, quietReturnsAt, orders.lossPage())
 	billing.wantSaved()
 	billing.wantReadTwice(0)
-	if restore := orders.awaitRestore(); restore.at() < quietReturnsAt+releaseAfter {
+	if restore := orders.awaitRestoreAfterDoubt(); restore.at() < quietReturnsAt+releaseAfter {
 		s.t.Errorf("%v: release_after has not passed", restore)
 	}
 	orders.wantRestoredOnce()
