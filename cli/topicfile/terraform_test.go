@@ -72,7 +72,7 @@ var plans = map[string]reading{
 		planOf(change("kafka_topic.x", "create", `null`, topicA, `{"config":{"retention.ms":true}}`)),
 		"a deleted", "a config of these new resources is known only after apply, so a topic that already exists counts as deleted: kafka_topic.x",
 	},
-	"no configs at all": {planOf(update("confluent_kafka_topic", aivenA, aivenA, `{}`)), "", ""},
+	"no configs at all": {planOf(update("confluent_kafka_topic", aivenA, aivenA, `{}`)), "a by confluent_kafka_topic.x", ""},
 	"block removed": {
 		planOf(update("aiven_kafka_topic", `{"topic_name":"a","config":[{"retention_ms":"1","segment_ms":""}]}`, `{"topic_name":"a","config":[]}`, `{}`)),
 		"a retention.ms=default? by aiven_kafka_topic.x", "",

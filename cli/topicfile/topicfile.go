@@ -44,7 +44,8 @@ func Read(files, before []string, stdin io.Reader) (proposals []advice.Proposal,
 	}
 	proposed.compareWith(old.resources)
 	for _, topic := range slices.Sorted(maps.Keys(proposed.proposals)) {
-		if p := proposed.proposals[topic]; p.Deletes || len(p.Changes) > 0 {
+		// An update without changes stays, because the cluster must have its topic.
+		if p := proposed.proposals[topic]; p.Deletes || len(p.Changes) > 0 || p.Resource != "" {
 			proposals = append(proposals, p)
 		}
 	}

@@ -185,7 +185,8 @@ func FuzzRead(f *testing.F) {
 			}
 			for i, p := range proposals {
 				isSorted := slices.IsSortedFunc(p.Changes, func(a, b advice.Change) int { return strings.Compare(a.Name, b.Name) })
-				if p.Topic == "" || p.Deletes == (len(p.Changes) > 0) || !isSorted || i > 0 && proposals[i-1].Topic >= p.Topic {
+				isEmpty := !p.Deletes && len(p.Changes) == 0 && p.Resource == ""
+				if p.Topic == "" || isEmpty || p.Deletes && len(p.Changes) > 0 || !isSorted || i > 0 && proposals[i-1].Topic >= p.Topic {
 					t.Errorf("have %v", proposals)
 				}
 			}

@@ -115,6 +115,18 @@ func TestScriptsOfTheGuide(t *testing.T) {
 		r.write("topics/orders.yml", kafkaTopic("orders", month))
 		r.check("TARGET=absent\n"+strimzi, 128)
 	})
+	t.Run("Terraform/an update without configs needs its topic", func(t *testing.T) {
+		r := newRepository(t, exporter)
+		r.install("terraform", imitatedTerraform)
+		const plan = `{"format_version": "1.2", "planned_values": {}, "resource_changes": [{
+			"address": "aws_msk_topic.x", "mode": "managed", "type": "aws_msk_topic",
+			"change": {"actions": ["update"], "before": {"name": %[1]q}, "after": {"name": %[1]q}}
+		}]}`
+		r.write("plan.json", fmt.Sprintf(plan, "orders"))
+		r.check(terraform, answers.ExitSafe)
+		r.write("plan.json", fmt.Sprintf(plan, "absent"))
+		r.check(terraform, answers.ExitUnsure, "aws_msk_topic.x", "another cluster")
+	})
 	t.Run("Terraform/a failed plan fails", func(t *testing.T) {
 		r := newRepository(t, exporter)
 		r.install("terraform", imitatedTerraform)
