@@ -194,7 +194,10 @@ func (o Outcome) writeHeading(p *printer, unsure []string) {
 		p.linef("%s with %s", o.Topic, strings.Join(changes, ", "))
 	}
 	p.lines("cannot tell: ", unsure)
-	if o.Empties {
+	switch {
+	case o.Empties && len(o.Inherited) > 0:
+		p.linef("This empties the topic.")
+	case o.Empties:
 		p.linef("This empties the topic. Without a unit, retention.ms is in milliseconds and retention.bytes in bytes.")
 	}
 }

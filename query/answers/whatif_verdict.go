@@ -11,7 +11,7 @@ import (
 // Verdict returns the last line of the answer.
 func (a WhatIf) Verdict() string {
 	if len(a.Topics) == 0 && a.Exit == ExitSafe {
-		return "The change leaves the retention of every topic as it is (" + human.Count(a.Unchanged, "topic") + " compared)."
+		return a.unchanged()
 	}
 	byChange := a.losers(func(o Outcome) bool { return !o.IsHarmless })
 	anyway := a.losers(func(o Outcome) bool { return o.IsHarmless })
@@ -26,6 +26,14 @@ func (a WhatIf) Verdict() string {
 		sentences = append(sentences, anyway+" with or without the change.")
 	}
 	return strings.Join(slices.Concat(givenUp, sentences, []string{"Nothing was changed."}), " ")
+}
+
+func (a WhatIf) unchanged() string {
+	const text = "The change leaves the retention of every topic as it is"
+	if a.Unchanged == 0 {
+		return text + "."
+	}
+	return text + " (" + human.Count(a.Unchanged, "topic") + " compared)."
 }
 
 // headline is for a change by which no group that must read loses records.
