@@ -30,7 +30,7 @@ func (fc *forecaster) addEvidence(e *readers.Entry, f *Pair) {
 	}
 	if !f.Position.IsCommitted() {
 		f.Position.IsUnassigned = e.ReadBySibling || e.IsPassedOver && !e.Required
-		f.Backlog.CommitIsNotDue = g.HasMembers() && fc.wholeLogUnread().recent
+		f.Backlog.CommitIsNotDue = g.HasMembers() && fc.wholeLogUnread().recent && !fc.hasOutwaitedCommit(fc.Log.Start())
 		return
 	}
 	if f.Lag().Or(0) == 0 {
@@ -44,8 +44,20 @@ func (fc *forecaster) addEvidence(e *readers.Entry, f *Pair) {
 		rest := fc.unreadFrom(f.Position.Offset)
 		// Records with old timestamps can be due as soon as they arrive.
 		outlastCommit := rest.Deadline.Or(model.Forever) > fc.Now.Add(CommitLagAge)
-		f.Backlog.CommitIsNotDue = !pairstate.ConsumersLeft(g) && (haveJustCome && outlastCommit || rest.recent)
+		isRecent := rest.recent && !fc.hasOutwaitedCommit(f.Position.Offset)
+		f.Backlog.CommitIsNotDue = !pairstate.ConsumersLeft(g) && (haveJustCome && outlastCommit || isRecent)
 	}
+}
+
+// hasOutwaitedCommit reports whether the polls have shown an offset in the log for longer than a healthy consumer leaves it.
+// That needs no timestamp, which is not looked up far from a deletion.
+func (fc *forecaster) hasOutwaitedCommit(offset model.Offset) bool {
+	ends := fc.Log.HighWatermarks()
+	cameBy, sawArrival := ends.Passed(int64(offset) + 1)
+	if !sawArrival {
+		cameBy, _, _ = ends.First()
+	}
+	return offset < fc.Log.End() && fc.Now.Sub(cameBy) > CommitLagAge
 }
 
 // MayHaveLag reports whether the pair has unread offsets in the log, or its lag is unknown.

@@ -60,6 +60,10 @@ func (q *Pair) standsAtPossibleMarkers(log *history.Log) bool {
 		if !sawArrival {
 			lastReadCameBy, _, _ = ends.First()
 		}
+		// The history of the log end is coarse under a long retention. That record had also come when it was committed.
+		if _, committedAt, sawCommit := q.consumer.OffsetChangesAgo(0); sawCommit {
+			lastReadCameBy = min(lastReadCameBy, committedAt)
+		}
 		return grewAt.Sub(lastReadCameBy) <= markerDelay+log.Poll()
 	}
 	if q.remainder != nil && q.remainder.NoRecordsBelow < log.End() {
