@@ -99,11 +99,6 @@ func (c *Collector) Defaults(_ context.Context, topic string) []model.Inherited 
 	return []model.Inherited{c.Cluster.Inherited()}
 }
 
-// LacksTopic reports whether the brokers say that a topic does not exist, for a query.LogReader.
-func (c *Collector) LacksTopic(_ context.Context, topic string) bool {
-	return !c.unreachable && c.Cluster.Topic(topic) == nil
-}
-
 // Sample reads the offsets of some pairs between two polls.
 func (c *Collector) Sample(pairs []model.PairKey) (samples []model.OffsetSample) {
 	if c.unreachable {

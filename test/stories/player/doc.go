@@ -83,6 +83,9 @@
 //	outage DURATION               prints plan --outage
 //	whatif TOPIC KEY=VALUE        prints the exit code, the losing groups and the notes of whatif; --accept-loss=GROUP may follow
 //	whatif-text TOPIC ARGUMENT... prints the whole answer of whatif, for the arguments of [Story.WhatIf]
+//	file NAME [LINE]              appends a line to a file, with leading dots for spaces, or else empties the file
+//	whatif-file NAME [FLAG...]    prints the exit code and the last line of whatif --from-file; it takes --before-file=NAME,
+//	                              --outage and the two acceptances
 //	end                           ends the story
 //
 // Each expected line has the time of a poll and what changed: an alert with its time left and message, a problem or a

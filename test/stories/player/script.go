@@ -27,6 +27,8 @@ type Story struct {
 	rateChanges map[*sim.Topic]int
 	// rewinds has the offsets of the last rewind of each consumer, by partition.
 	rewinds map[*sim.Consumer]map[int]model.Offset
+	// files has the text of each file, by its name.
+	files map[string]string
 	// IsOver, if set, says after each command whether the rest of the story can be left out.
 	IsOver func() bool
 	ended  bool
@@ -42,6 +44,7 @@ type Story struct {
 func New() *Story {
 	s := &Story{Cluster: sim.New(judges.Defaults), Batches: map[*sim.Consumer]int{}, rateChanges: map[*sim.Topic]int{}}
 	s.rewinds = map[*sim.Consumer]map[int]model.Offset{}
+	s.files = map[string]string{}
 	s.OffsetsRetention = 7 * sim.Day
 	s.Out = newTranscript(s.Cluster)
 	s.Exporter = newExporter(s.Cluster, s.Out)
@@ -108,7 +111,7 @@ func (s *Story) RunLine(line string, comments []string) error {
 		return fmt.Errorf("%s needs %d arguments", words[0], command.arguments)
 	}
 	s.ended = words[0] == "end"
-	if onlyWatches := slices.Contains([]string{"check", "backfill", "plan", "outage", "whatif", "rollback-dry", "status", "steps", "history", "report", "exporter", "unreadable", "retire"}, words[0]); !onlyWatches {
+	if onlyWatches := slices.Contains([]string{"check", "backfill", "plan", "outage", "whatif", "file", "whatif-file", "rollback-dry", "status", "steps", "history", "report", "exporter", "unreadable", "retire"}, words[0]); !onlyWatches {
 		s.Out.Judge.ForgetForecasts()
 	}
 	return command.Run(s, words[1:])
@@ -179,6 +182,8 @@ var Commands = map[string]struct {
 	"plan":              {0, func(s *Story, args []string) error { return s.Exporter.plan(args) }},
 	"outage":            {1, (*Story).printOutage},
 	"whatif":            {2, (*Story).printWhatIf},
+	"file":              {1, (*Story).file},
+	"whatif-file":       {1, (*Story).printWhatIfFiles},
 	"end":               {0, func(*Story, []string) error { return nil }},
 }
 

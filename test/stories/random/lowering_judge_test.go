@@ -21,14 +21,17 @@ const (
 	neverShown = "a group that Kafka never showed"
 	// The records came after the all-clear, or the consumer was running then. It paged for half the threshold before the loss.
 	pagedInTime = "a later loss that paged in time"
+	// The records were in the log until protect's max_duration had passed, and it reported the end of the extension.
+	endedByForce = "an extension that ends by force"
 )
 
-// loweringJudge follows the suspect in the simulated cluster. Of the exporter, it only sees whether the suspect pages.
+// loweringJudge follows the suspect in the simulated cluster. Of the exporter, it only sees the alerts.
 type loweringJudge struct {
 	*loweringRun
 	wasShown bool
 
-	// These are noted when the limit is lowered.
+	// These are noted when the limit is lowered. The consumers are those of orders, even if that is then deleted.
+	consumers  []*sim.Consumer
 	isLowered  bool
 	wasRunning bool
 	goneBefore model.Offset
@@ -40,19 +43,21 @@ type loweringJudge struct {
 }
 
 type backlogAtAllClear struct {
-	end              model.Offset
+	start, end       model.Offset // These are the ends of the log.
 	looksLikeMarkers bool
 }
 
 func newLoweringJudge(r *loweringRun) *loweringJudge {
 	j := &loweringJudge{loweringRun: r}
 	r.story.Exporter.Polled = append(r.story.Exporter.Polled, j.notePoll)
+	r.noteLowering = j.noteAllClear
 	return j
 }
 
 func (j *loweringJudge) consumer() *sim.Consumer { return j.story.Consumer(j.suspect, "orders") }
 
 func (j *loweringJudge) notePoll(result *engine.Result) {
+	j.extension.notePoll(result)
 	c := j.consumer()
 	if c == nil {
 		return
@@ -76,13 +81,15 @@ func (j *loweringJudge) notePoll(result *engine.Result) {
 }
 
 func (j *loweringJudge) noteAllClear() {
+	readsOther := func(c *sim.Consumer) bool { return c.Topic.Name != "orders" }
+	j.consumers, j.backlogs = slices.DeleteFunc(slices.Clone(j.story.Consumers), readsOther), nil
 	c := j.consumer()
 	if c == nil || c.Offsets == nil {
 		return
 	}
 	j.isLowered, j.wasRunning, j.goneBefore = true, c.Running, judges.RecordsGone(c)
 	for i, p := range c.Topic.Partitions {
-		j.backlogs = append(j.backlogs, backlogAtAllClear{p.Log.End(), j.looksLikeMarkers(c, i)})
+		j.backlogs = append(j.backlogs, backlogAtAllClear{p.Log.Start(), p.Log.End(), j.looksLikeMarkers(c, i)})
 	}
 }
 
@@ -106,8 +113,8 @@ type loweringLosses struct {
 
 func (j *loweringJudge) compareWith(twin *player.Story) loweringLosses {
 	losses := loweringLosses{excused: map[string]model.Offset{}}
-	for _, c := range j.story.Consumers {
-		if j.unneeded[c.Group] || c.Topic.Name != "orders" {
+	for _, c := range j.consumers {
+		if j.unneeded[c.Group] {
 			continue
 		}
 		other := twin.Consumer(c.Group, "orders")
@@ -121,7 +128,7 @@ func (j *loweringJudge) compareWith(twin *player.Story) loweringLosses {
 				continue
 			}
 			if c.Group == j.suspect {
-				if exception := j.exceptionFor(i, missed, missedBelow(j.backlogs[i].end)); exception != "" {
+				if exception := j.exceptionFor(j.backlogs[i], missed, missedBelow); exception != "" {
 					losses.excused[exception] += missed
 					continue
 				}
@@ -133,17 +140,20 @@ func (j *loweringJudge) compareWith(twin *player.Story) loweringLosses {
 	return losses
 }
 
-// exceptionFor names what excuses the suspect's loss on a partition, or returns "". Of the missed records, so many were
-// in the log at the all-clear.
-func (j *loweringJudge) exceptionFor(partition int, missed, wereInLog model.Offset) string {
+// exceptionFor names what excuses the suspect's loss on a partition, or returns "". missedBelow counts those of the missed
+// records that are below an offset.
+func (j *loweringJudge) exceptionFor(backlog backlogAtAllClear, missed model.Offset, missedBelow func(model.Offset) model.Offset) string {
+	wereInLog := missedBelow(backlog.end)
 	isLater := wereInLog == 0 || j.wasRunning
 	switch {
 	case !j.wasShown:
 		return neverShown
-	case j.backlogs[partition].looksLikeMarkers && missed == wereInLog:
+	case backlog.looksLikeMarkers && missed == wereInLog:
 		return likeMarkers
 	case isLater && j.lead.Or(0) >= judges.PageThreshold(j.kept)/2:
 		return pagedInTime
+	case j.extension.wasForced && j.extension.endWasReported && missedBelow(backlog.start) == 0:
+		return endedByForce
 	}
 	return ""
 }

@@ -30,19 +30,26 @@ type loweringRun struct {
 	story *player.Story
 	// twin has the same cluster without an exporter, and its limit is never lowered.
 	twin script
+	// noteLowering tells the judge that records may go sooner from now on.
+	noteLowering func()
+	extension    extension
 
-	accepted   []string
+	// flags has the acceptances that the operator has added to the command.
+	flags      []string
 	namesTopic bool
 	// followed has the remedies that the operator has applied. refusals also counts those that only asked for time.
 	followed []offer
 	refusals int
 }
 
-func newLoweringRun(seed uint64, forStart bool) *loweringRun {
-	r := &loweringRun{loweringScript: newLoweringScript(seed, forStart), story: player.New()}
-	r.story.Exporter.AlertsUnchecked, r.story.Out.OmitsMessages = !forStart, true
+func newLoweringRun(seed uint64, askers ...asker) *loweringRun {
+	r := &loweringRun{loweringScript: newLoweringScript(seed, askers), story: player.New()}
+	r.story.Exporter.AlertsUnchecked, r.story.Out.OmitsMessages = r.asker != beforeStart, true
 	isAboutExporter := func(c timedCommand) bool { return strings.HasPrefix(c.text, "exporter") }
 	r.twin = script{cluster: r.cluster, commands: slices.DeleteFunc(slices.Clone(r.commands), isAboutExporter)}
+	if r.asker == byProtect {
+		r.story.Configured = r.noteChangeByProtect
+	}
 	return r
 }
 
@@ -85,7 +92,7 @@ func (r *loweringRun) askUntilClear() error {
 
 // follow does one of the things that a refusal names, and waits for its effect.
 func (r *loweringRun) follow(refusal string) error {
-	offers := offersIn(refusal, r.groups)
+	offers := r.sensibleOffersIn(refusal)
 	for _, o := range offers {
 		if slices.Contains(r.followed, o) {
 			return fmt.Errorf("%s names %q again after the operator has done that", r.asker, o)
@@ -105,33 +112,47 @@ func (r *loweringRun) follow(refusal string) error {
 	return nil
 }
 
+// sensibleOffersIn leaves out the offers for another team's group, and the start of a group that the operator has retired.
+func (r *loweringRun) sensibleOffersIn(refusal string) []offer {
+	offers := offersIn(refusal, append([]string{stuckGroup}, r.groups...))
+	if r.asker == byProtect {
+		offers = r.offersInNote(refusal)
+	}
+	return slices.DeleteFunc(offers, func(o offer) bool {
+		startsRetiredGroup := o.remedy.name == "start" && r.unneeded[o.group]
+		return o.group == stuckGroup || startsRetiredGroup
+	})
+}
+
 // ask lowers the limit after an all-clear. Otherwise it returns the text of the refusal.
 func (r *loweringRun) ask() (refusal string, err error) {
 	switch r.asker {
 	case byRollback:
 		return r.executeRollback()
+	case byProtect:
+		return r.awaitRestore()
+	case byFile:
+		return r.askAboutPullRequest()
 	case byNotice:
 		refusal, err = r.readNotice()
 	case byWhatIf:
 		refusal, err = r.askWhatIf()
 	}
 	if err == nil && refusal == "" {
-		r.run("topic orders " + r.lower)
+		r.noteLowering()
+		r.run("topic orders " + r.lower())
 	}
 	return refusal, err
 }
 
-func (r *loweringRun) flags() (flags []string) {
-	for _, group := range r.accepted {
-		flags = append(flags, player.AcceptLossFlag+group)
-	}
-	return flags
+func (r *loweringRun) askWhatIf() (refusal string, _ error) {
+	arguments := append([]string{r.lower()}, r.flags...)
+	return r.refusalIn(r.story.WhatIf("orders", arguments...), "whatif orders "+strings.Join(arguments, " "))
 }
 
-func (r *loweringRun) askWhatIf() (refusal string, _ error) {
-	arguments := append([]string{r.lower}, r.flags()...)
-	answer := r.story.WhatIf("orders", arguments...)
-	r.story.Out.Lines = append(r.story.Out.Lines, judges.Clock(r.story.Elapsed())+" whatif orders "+strings.Join(arguments, " "))
+// refusalIn adds a command of whatif and its answer to the story. It returns the lines that refuse, or "" for an all-clear.
+func (r *loweringRun) refusalIn(answer answers.WhatIf, command string) (refusal string, _ error) {
+	r.story.Out.Lines = append(r.story.Out.Lines, judges.Clock(r.story.Elapsed())+" "+command)
 	r.story.Out.Addf("whatif exits with %d", answer.Exit)
 	if answer.Exit == answers.ExitSafe {
 		return "", nil
@@ -166,7 +187,7 @@ func (r *loweringRun) executeRollback() (refusal string, _ error) {
 	if r.namesTopic {
 		scope = "--topic=orders"
 	}
-	r.run(strings.Join(append([]string{"rollback", scope}, r.flags()...), " "))
+	r.run(strings.Join(append([]string{"rollback", scope}, r.flags...), " "))
 	r.story.FinishTasks()
 	result := r.story.Rollbacks[len(r.story.Rollbacks)-1]
 	switch {
@@ -175,6 +196,7 @@ func (r *loweringRun) executeRollback() (refusal string, _ error) {
 	case len(result.Topics) == 0:
 		return "", errNoRaise
 	case result.Topics[0].Status == execute.Done:
+		r.noteLowering()
 		return "", nil
 	}
 	return fmt.Sprintf("%s. %s", result.Topics[0].Status, result.Topics[0].Detail()), nil

@@ -3,6 +3,8 @@ package random
 import (
 	"cmp"
 	"errors"
+	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -19,10 +21,32 @@ import (
 //   - Each refusal names something that clears it.
 //   - A third of the stories are controls, whose groups keep up or need not read. 95 % of them get an all-clear at once.
 func TestRandomAllClears(t *testing.T) {
+	judgeAllClears(t, quarterOf(500, 2, 181, 190, 478), byWhatIf, byNotice, byRollback)
+}
+
+// TestRandomAllClearsOfFiles asks about a pull request in each format, and then applies it as the tool of that format would.
+// It requires the same, and also this:
+//
+//   - A pull request that deletes nothing sooner exits with 0.
+//   - The flags that a refusal names clear it at once.
+func TestRandomAllClearsOfFiles(t *testing.T) {
+	judgeAllClears(t, quarterOf(500, 4, 197, 380, 397), byFile)
+}
+
+// TestRandomAllClearsOfProtect takes the restore by protect for the all-clear, and the note of protect status for the refusal.
+// It requires the same, and also this:
+//
+//   - A covered group that stops again while protect waits loses nothing before its cap or its new max_duration.
+//   - An extension ends even if nobody acts.
+func TestRandomAllClearsOfProtect(t *testing.T) {
+	judgeAllClears(t, quarterOf(200, 2), byProtect)
+}
+
+func judgeAllClears(t *testing.T, chosen seeds, askers ...asker) {
 	var mu sync.Mutex
-	count := allClearCount{unsafeByPast: map[string]int{}, exceptions: map[string]int{}, remedies: map[string]int{}}
-	judgeSeeds(t, quarterOf(500, 2, 181, 190, 478), func(seed uint64) judgement {
-		run := newLoweringRun(seed, false)
+	count := allClearCount{unsafeByPast: map[string]int{}, exceptions: map[string]int{}, remedies: map[string]int{}, kinds: map[string]int{}}
+	judgeSeeds(t, chosen, func(seed uint64) judgement {
+		run := newLoweringRun(seed, askers...)
 		isCleared, losses, err := playAllClear(run)
 		text := strings.Join(run.story.Out.Lines, "\n")
 		if errors.Is(err, errNoRaise) {
@@ -48,14 +72,13 @@ func playAllClear(r *loweringRun) (isCleared bool, _ loweringLosses, _ error) {
 	if err := r.playPast(); err != nil {
 		return false, loweringLosses{}, err
 	}
+	suspect := judge.consumer()
 	if err := r.askUntilClear(); err != nil {
 		return false, loweringLosses{}, err
 	}
-	judge.noteAllClear()
-	comesBack := r.suspect != "" && !r.unneeded[r.suspect]
-	if comesBack {
+	if comesBack := suspect != nil && !r.unneeded[r.suspect]; comesBack {
 		r.wait(r.moment(10*sim.Minute, 2*r.kept))
-		r.letCatchUp(r.suspect)
+		r.bringBack(suspect)
 	}
 	r.run("exporter stop") // Its polls would take most of the test's time.
 	r.wait(2 * r.kept)
@@ -69,6 +92,17 @@ func playAllClear(r *loweringRun) (isCleared bool, _ loweringLosses, _ error) {
 	return true, judge.compareWith(twin), nil
 }
 
+// bringBack lets a consumer catch up. If its topic was deleted, it does so only in the twin.
+func (r *loweringRun) bringBack(c *sim.Consumer) {
+	if slices.Contains(r.story.Consumers, c) {
+		r.letCatchUp(c.Group)
+		return
+	}
+	for _, command := range commandsToCatchUp(c) {
+		r.twin.add(r.story.Elapsed(), "%s", command)
+	}
+}
+
 // allClearCount counts stories, but for deleted.
 type allClearCount struct {
 	stories, obeyed, obeyedAtOnce, unsafe int
@@ -76,6 +110,8 @@ type allClearCount struct {
 	controls, controlsCleared             int
 	refused, refusedAndCleared            int
 	unsafeByPast, exceptions, remedies    map[string]int
+	// kinds counts the stories by each of their kinds.
+	kinds map[string]int
 }
 
 func (c *allClearCount) add(r *loweringRun, isCleared bool, losses loweringLosses) {
@@ -97,6 +133,9 @@ func (c *allClearCount) add(r *loweringRun, isCleared bool, losses loweringLosse
 		c.deleted += losses.unexcused
 		c.unsafeByPast[r.past+", "+string(r.asker)]++
 	}
+	for _, kind := range r.kinds {
+		c.kinds[kind]++
+	}
 	for exception := range losses.excused {
 		c.exceptions[exception]++
 	}
@@ -111,4 +150,7 @@ func (c *allClearCount) log(t *testing.T) {
 	t.Logf("%d of %d controls got their all-clear at once", c.controlsCleared, c.controls)
 	t.Logf("%d of %d stories with a refusal were cleared; the operator followed %v", c.refusedAndCleared, c.refused, c.remedies)
 	t.Logf("exceptions: %v", c.exceptions)
+	for _, kind := range slices.Sorted(maps.Keys(c.kinds)) {
+		t.Logf("%s: %d", kind, c.kinds[kind])
+	}
 }

@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/test/stories/judges"
+	"kafka-retention-exporter/test/stories/player"
 )
 
 // remedy is something that a refusal names, and that the operator then does.
@@ -26,12 +28,12 @@ var remedies = []remedy{
 	{name: "delete", words: regexp.MustCompile(`(?i)\bdelete (it|them|the group|(its|their) offsets)\b`), do: (*loweringRun).deleteOffsets},
 	{name: "earliest", words: regexp.MustCompile(`auto_offset_reset: earliest`), do: (*loweringRun).declareEarliest},
 	{name: "required: false", words: regexp.MustCompile(`required: false`), do: (*loweringRun).exempt},
-	{name: "--accept-loss", words: regexp.MustCompile(`--accept-loss`), do: (*loweringRun).acceptLoss},
+	{name: "--accept-loss", words: regexp.MustCompile(`--accept-loss=[\w-]+`), do: (*loweringRun).acceptLoss},
 	{name: "--topic", words: regexp.MustCompile(`with --topic`), isAboutTopic: true, do: (*loweringRun).nameTopic},
 }
 
 // asksForTime matches a refusal that time clears. The operator only waits if it names no remedy.
-var asksForTime = regexp.MustCompile(`\bagain\b|if that lasts`)
+var asksForTime = regexp.MustCompile(`\bagain\b|if that lasts|release_after`)
 
 // offer is a remedy for one group, or for the topic if the group is empty.
 type offer struct {
@@ -41,14 +43,14 @@ type offer struct {
 
 func (o offer) String() string { return strings.TrimSpace(o.remedy.name + " " + o.group) }
 
-// offersIn returns the remedies that a refusal names. Each is about the group that was named last before it.
+// offersIn returns the remedies that a refusal names. Each is about the group that it names, or else the last before it.
 func offersIn(refusal string, groups []string) (offers []offer) {
 	mentions := regexp.MustCompile(`\b(`+strings.Join(groups, "|")+`)\b`).FindAllStringIndex(refusal, -1)
 	for i := range remedies {
 		for _, found := range remedies[i].words.FindAllStringIndex(refusal, -1) {
 			o := offer{remedy: &remedies[i]}
 			for _, mention := range mentions {
-				if mention[0] < found[0] && !o.remedy.isAboutTopic {
+				if mention[0] < found[1] && !o.remedy.isAboutTopic {
 					o.group = refusal[mention[0]:mention[1]]
 				}
 			}
@@ -62,14 +64,20 @@ func offersIn(refusal string, groups []string) (offers []offer) {
 
 // letCatchUp makes a group read all partitions of orders, much faster than records arrive.
 func (r *loweringRun) letCatchUp(group string) {
-	c := r.story.Consumer(group, "orders")
+	for _, command := range commandsToCatchUp(r.story.Consumer(group, "orders")) {
+		r.inCluster("%s", command)
+	}
+}
+
+func commandsToCatchUp(c *sim.Consumer) (commands []string) {
+	name := c.Group + "/" + c.Topic.Name
 	if len(c.Unnoticed) > 0 {
-		r.inCluster("notice %s/orders", group)
+		commands = append(commands, "notice "+name)
 	}
 	if c.Turn > 0 {
-		r.inCluster("turns %s/orders %s", group, judges.Clock(judges.Defaults.Tick))
+		commands = append(commands, "turns "+name+" "+judges.Clock(judges.Defaults.Tick))
 	}
-	r.inCluster("read %s/orders 100", group)
+	return append(commands, "read "+name+" 100")
 }
 
 // rewindAndStart stops all consumers of a group first, because Kafka takes no offsets for a group with members.
@@ -100,7 +108,7 @@ func (r *loweringRun) exempt(group string) {
 
 func (r *loweringRun) acceptLoss(group string) {
 	r.unneeded[group] = true
-	r.accepted = append(r.accepted, group)
+	r.flags = append(r.flags, player.AcceptLossFlag+group)
 	if r.asker == byNotice { // A notice takes no flags.
 		r.asker = byRollback
 	}

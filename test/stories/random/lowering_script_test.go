@@ -3,6 +3,9 @@ package random
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/sim"
@@ -16,7 +19,14 @@ const (
 	byWhatIf   asker = "whatif"
 	byNotice   asker = "the notice"
 	byRollback asker = "rollback"
+	byProtect  asker = "protect"
+	byFile     asker = "whatif --from-file"
+	// With beforeStart, the topic has the lower limit all the time, and the question is whether to start the suspect.
+	beforeStart asker = "check, recover or a message"
 )
+
+// followsRaise reports whether the lower limit is one from before a raise.
+func (a asker) followsRaise() bool { return a == byNotice || a == byRollback || a == byProtect }
 
 // These two group IDs differ only in a generated part.
 const oldID, newID = "etl-3fa85f64", "etl-9c1d2e7b"
@@ -26,9 +36,9 @@ type loweringScript struct {
 	script
 
 	asker asker
-	// kept is for how long the lower limit keeps a record. lower and higher are the two limits, each as KEY=VALUE.
-	kept          model.Millis
-	lower, higher string
+	// limit is retention.ms or retention.bytes, and kept is for how long its lower value keeps a record.
+	limit string
+	kept  model.Millis
 	// The exporter starts at watchedFrom. The script ends when the operator asks.
 	watchedFrom     model.Millis
 	partitions      int
@@ -44,9 +54,58 @@ type loweringScript struct {
 	unneeded map[string]bool
 	// overrides has the settings of each group's entry.
 	overrides map[string][]string
-	// suspectResets is set if a suspect that has run from the beginning has auto.offset.reset=latest.
-	suspectResets bool
+	// kinds says what else the story has, such as a format, for the counts of the test.
+	kinds []string
+
+	// These are set for byProtect and for byFile.
+	protection  protection
+	pullRequest pullRequest
 }
+
+// The higher limit keeps a record for keptByHigher.
+const keptByHigher = 3 * sim.Day
+
+// The topic configs that the stories set.
+const (
+	retentionMs       = "retention.ms"
+	retentionBytes    = "retention.bytes"
+	segmentMs         = "segment.ms"
+	segmentBytes      = "segment.bytes"
+	cleanupPolicy     = "cleanup.policy"
+	deleteRetentionMs = "delete.retention.ms"
+)
+
+// configs has topic configs by name, each with the value that a broker takes.
+type configs map[string]string
+
+// String returns the configs as the arguments of a command.
+func (c configs) String() string {
+	var settings []string
+	for _, key := range slices.Sorted(maps.Keys(c)) {
+		settings = append(settings, key+"="+c[key])
+	}
+	return strings.Join(settings, " ")
+}
+
+func millisText(d model.Millis) string { return fmt.Sprint(int64(d)) }
+
+func (s *loweringScript) bytesIn(d model.Millis) string {
+	return fmt.Sprint(int64(s.rate * judges.Seconds(d) * sim.RecordBytes))
+}
+
+// limitThatKeeps returns the value of the limit that keeps a record of orders for so long.
+func (s *loweringScript) limitThatKeeps(d model.Millis) string {
+	if s.limit == retentionBytes {
+		return s.bytesIn(d)
+	}
+	return millisText(d)
+}
+
+// lower and higher return the two limits, each as KEY=VALUE.
+func (s *loweringScript) lower() string  { return s.limit + "=" + s.limitThatKeeps(s.kept) }
+func (s *loweringScript) higher() string { return s.limit + "=" + s.limitThatKeeps(keptByHigher) }
+
+const deadListener = "a dead listener"
 
 // suspectPasts are the ways in which a needed group comes to look like a retired one, or its backlog like markers.
 var suspectPasts = []struct {
@@ -54,7 +113,7 @@ var suspectPasts = []struct {
 	isSparse bool
 	draw     func(*loweringScript)
 }{
-	{"a dead listener", false, (*loweringScript).drawDeadListener},
+	{deadListener, false, (*loweringScript).drawDeadListener},
 	{"a failure in the first hours", false, (*loweringScript).drawEarlyFailure},
 	{"a stop before the exporter started", false, (*loweringScript).drawUnseenStop},
 	{"sparse records", true, (*loweringScript).drawSparseBacklog},
@@ -65,16 +124,12 @@ var suspectPasts = []struct {
 	{"a replaced ID with a backlog", false, (*loweringScript).drawReplacedBacklog},
 }
 
-// newLoweringScript draws a past before a question about a lower limit. With forStart, the question is whether to start the
-// suspect, and the topic has the lower limit all the time.
-func newLoweringScript(seed uint64, forStart bool) *loweringScript {
-	s := &loweringScript{script: newScript(seed), unneeded: map[string]bool{}, overrides: map[string][]string{}, suspectResets: forStart}
-	isControl := seed%3 == 0 && !forStart
+// newLoweringScript draws a past before a question about a lower limit, and which of the askers gets that question.
+func newLoweringScript(seed uint64, askers []asker) *loweringScript {
+	s := &loweringScript{script: newScript(seed), unneeded: map[string]bool{}, overrides: map[string][]string{}}
 	past := suspectPasts[s.random.IntN(len(suspectPasts))]
-	s.asker = []asker{byWhatIf, byNotice, byRollback}[s.random.IntN(3)]
-	if forStart {
-		s.asker = byWhatIf
-	}
+	s.asker = askers[s.random.IntN(len(askers))]
+	isControl := seed%3 == 0 && s.asker != beforeStart
 	s.kept = s.duration(90*sim.Minute, 3*sim.Hour)
 	s.watchedFrom = s.moment(s.kept, 2*s.kept)
 	s.add(s.watchedFrom, "exporter start")
@@ -84,10 +139,13 @@ func newLoweringScript(seed uint64, forStart bool) *loweringScript {
 		isSparse = s.oneIn(3)
 	}
 	s.drawTopic(isSparse)
-	if s.asker == byWhatIf {
-		s.end = s.watchedFrom + s.moment(s.kept*5/4, 3*s.kept)
-	} else {
+	switch s.asker {
+	case byNotice, byRollback:
 		s.drawRaise()
+	case byProtect:
+		s.drawProtectedOutage()
+	default:
+		s.end = s.watchedFrom + s.moment(s.kept*5/4, 3*s.kept)
 	}
 	s.drawHealthyGroup("steady")
 	if isControl {
@@ -102,6 +160,9 @@ func newLoweringScript(seed uint64, forStart bool) *loweringScript {
 	if isSparse {
 		s.drawSparseRecords()
 	}
+	if s.asker == byProtect {
+		s.drawPolicy()
+	}
 	if len(s.overrides) > 0 {
 		s.describe("%s", s.overridesCommand())
 	}
@@ -114,21 +175,22 @@ func newLoweringScript(seed uint64, forStart bool) *loweringScript {
 func (s *loweringScript) drawTopic(isSparse bool) {
 	s.partitions, s.isTransactional = 2, s.oneIn(3)
 	segment := s.duration(s.kept/20, s.kept/4)
-	options := "segment.ms=" + judges.Clock(segment)
-	s.lower, s.higher = "retention.ms="+judges.Clock(s.kept), "retention.ms=3d"
+	first, options := configs{segmentMs: millisText(segment)}, ""
+	s.limit = retentionMs
 	if !isSparse {
 		s.rate = s.logBetween(0.2, 1)
 	}
 	if s.isTransactional {
-		options += " transactional"
+		options = "transactional"
 	} else if limitsSize := !isSparse && s.oneIn(4); limitsSize {
-		bytesIn := func(d model.Millis) int64 { return int64(s.rate * judges.Seconds(d) * sim.RecordBytes) }
-		options += fmt.Sprint(" segment.bytes=", bytesIn(segment))
-		s.lower, s.higher = fmt.Sprint("retention.bytes=", bytesIn(s.kept)), fmt.Sprint("retention.bytes=", bytesIn(3*sim.Day))
+		s.limit, first[segmentBytes] = retentionBytes, s.bytesIn(segment)
 	}
-	first := s.lower
-	if s.asker == byWhatIf && !s.suspectResets {
-		first = s.higher
+	first[s.limit] = s.limitThatKeeps(s.kept)
+	switch s.asker {
+	case byWhatIf:
+		first[s.limit] = s.limitThatKeeps(keptByHigher)
+	case byFile:
+		first = s.drawPullRequest(first)
 	}
 	s.add(0, "topic orders partitions=%d rate=%.2f %s %s", s.partitions, s.rate, first, options)
 }
@@ -144,20 +206,28 @@ func (s *loweringScript) drawSparseRecords() {
 
 // drawRaise makes billing hang until it alerts. The operator raises the limit, and asks once billing has caught up.
 func (s *loweringScript) drawRaise() {
-	failsAt := s.watchedFrom + s.moment(20*sim.Minute, s.kept/2)
+	failsAt := s.drawHangOfBilling()
 	raisedAt := failsAt + s.moment(s.kept*8/10, s.kept*9/10)
 	curedAt := raisedAt + s.moment(5*sim.Minute, 20*sim.Minute)
-	s.addGroup(0, "billing", "")
-	s.add(failsAt, "read billing 0")
-	s.add(failsAt+sim.Minute, "produce orders 0 20") // So many offsets cannot be markers.
-	s.add(raisedAt, "topic orders %s", s.higher)
+	s.add(raisedAt, "topic orders %s", s.higher())
 	s.add(curedAt, "read billing 100")
 	s.end = curedAt + s.moment(40*sim.Minute, 2*sim.Hour)
 }
 
+// produceRecords appends too many offsets for them to be markers.
+const produceRecords = "produce orders 0 20"
+
+func (s *loweringScript) drawHangOfBilling() (at model.Millis) {
+	at = s.watchedFrom + s.moment(20*sim.Minute, s.kept/2)
+	s.addGroup(0, "billing", "")
+	s.add(at, "read billing 0")
+	s.add(at+sim.Minute, produceRecords)
+	return at
+}
+
 func (s *loweringScript) addGroup(at model.Millis, name, options string) {
 	s.groups = append(s.groups, name)
-	if name == s.suspect && at == 0 && s.suspectResets {
+	if name == s.suspect && at == 0 && s.asker == beforeStart {
 		options += " latest"
 	}
 	s.add(at, "group %s orders %s", name, options)
@@ -232,7 +302,7 @@ func (s *loweringScript) drawDeadListener() {
 
 func (s *loweringScript) drawEarlyFailure() {
 	longestUse := s.kept / 6
-	if s.asker == byWhatIf {
+	if !s.asker.followsRaise() {
 		longestUse = s.kept
 	}
 	used := s.duration(2*sim.Minute, longestUse)

@@ -28,7 +28,7 @@ import (
 //   - Every missed record is listed, as in all stories.
 func TestRandomUnreadRecords(t *testing.T) {
 	judgeSeeds(t, quarterOf(500, 2), func(seed uint64) judgement {
-		r := newLoweringRun(seed, true)
+		r := newLoweringRun(seed, beforeStart)
 		r.story.Exporter.FiguresUnchecked = true // The other tests check them.
 		promise, err := "", r.playPast()
 		if err == nil {
