@@ -39,6 +39,7 @@
 // gap, without Prometheus. Each scene has its own quiet topic and its own exporter. Some scenes use
 // KafkaJS, or Kafka Streams with group.protocol=streams, which TestRestartOnOlderKafka repeats on Kafka 4.2.
 // One obeys the message about a loss with librdkafka, and compares the offsets to backfill with those that it missed.
+// In two, someone deletes the offsets or the group before the start.
 //
 // TestPartitionsWithoutACommit has such scenes on two partitions, of which the group has never committed on one or on any.
 // They use librdkafka or KafkaJS. Those in which offsets expire are in TestRestartAfterExpiry, for its broker.

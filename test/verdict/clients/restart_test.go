@@ -49,6 +49,8 @@ func TestRestartAfterDeletion(t *testing.T) {
 		{"just-started-auto", autoCommit, justStarted},
 		{"just-started-manual", manualCommit, justStarted},
 		{"reset-first", autoCommit, resetFirst},
+		{"offsets-deleted", autoCommit, func(sc *scene) { sc.restartAfterDeleting(sc.deleteOffsets) }},
+		{"group-deleted", autoCommit, func(sc *scene) { sc.restartAfterDeleting(sc.deleteGroup) }},
 		{"backfill", autoCommit, backfillIsWhatItMissed},
 		{"kafkajs-latest", manualCommit, kafkaJSSkips},
 		{"kafkajs-earliest", manualCommit, kafkaJSReadsFromBeginning},
