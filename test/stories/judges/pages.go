@@ -14,7 +14,7 @@ import (
 // This file has the part of the truth check that judges whether a page comes:
 //
 //  1. No guess holds back the page of a required group beyond its loss or expiry.
-//  2. If a warning says that a page will follow, and nothing changes, a page comes before the loss.
+//  2. If a warning says that a page will follow, and nothing changes, a page is delivered before the loss.
 
 // firstWait is how long records may wait before a consumer counts as stopped, with a margin for the polls.
 const firstWait = 20 * sim.Minute
@@ -22,7 +22,7 @@ const firstWait = 20 * sim.Minute
 // pageFacts is what the polls have said about the page of one consumer.
 type pageFacts struct {
 	polledAt model.Instant
-	// promisedAt is when a warning last promised a page, or 0 if the page has come.
+	// promisedAt is when a warning last promised a page, or 0 if the page has been delivered.
 	promisedAt model.Instant
 	// isOwed is set if the group is required, the operator allows its page, and it does not page.
 	isOwed bool
@@ -57,9 +57,10 @@ func (t *TruthCheck) CheckPages(r *engine.Result) {
 		if p.hasLost && p.isOwed && !hasResumedUnharmed {
 			t.fail(fmt.Errorf("at %s, the required group %s has lost records or offsets, but does not page", Clock(t.cluster.Elapsed()), c.Group))
 		}
+		isDelivered := pages && slices.ContainsFunc(t.Delivery.At(now), PageOf(c.Group))
 		if says(verdict.PageFollows) {
 			p.promisedAt = now
-		} else if pages || r.Polls == 1 {
+		} else if isDelivered || r.Polls == 1 {
 			p.promisedAt = 0
 		}
 		isNear := v.Risk == verdict.OffsetsExpire && v.Deadline.Or(model.Forever).Sub(now) < t.cluster.Poll

@@ -33,6 +33,9 @@ type TruthCheck struct {
 	// Hidden has the groups that the filters of the running exporter exclude.
 	Hidden []string
 
+	// Delivery has what has reached a person so far.
+	Delivery Delivery
+
 	Facts map[*sim.Consumer]*facts
 	pages map[*sim.Consumer]pageFacts
 	watch watch

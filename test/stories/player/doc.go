@@ -44,6 +44,7 @@
 //	pause GROUP[/TOPIC] PARTITION makes it stop reading a partition
 //	batch GROUP[/TOPIC] EVERY [N] starts it now and at that interval; a run reads all there is, or N records in 10 s
 //	crash GROUP[/TOPIC] EVERY     makes it join, read a little and die, at irregular times with that mean
+//	fits GROUP[/TOPIC] RATE FOR RATE FOR  makes it alternate between reading at the two rates; the rate stop makes it leave
 //	replay GROUP[/TOPIC]          stops it and resets it to the log start
 //	shift GROUP[/TOPIC] N         stops it and moves its offsets by N, as an operator does
 //	delete GROUP[/TOPIC]          deletes its committed offsets
@@ -75,6 +76,7 @@
 //	sidecar                       makes the exporter read the segment files of the first broker
 //	disks                         makes the brokers report their free disk space; each has 100 GiB
 //	served                        prints the alerts that Prometheus gets, in place of those of each topic
+//	delivered                     also prints what reaches a person, after the rules' waits and holds and the inhibitions
 //	cap N                         sets the number of loss records above which they are merged (2,000)
 //	unreadable WHAT               makes the polls fail to read: cluster, sizes, topic NAME, group NAME, or nothing
 //	check [WITHIN]                prints the exit code and the last line of check

@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/test/stories/judges"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -129,6 +130,7 @@ func (e *exporter) poll() {
 	e.out.addTruth()
 	e.out.Judge.NoteFacts()
 	if e.Engine == nil {
+		e.out.Judge.Delivery.RunUntil(e.Now())
 		return
 	}
 	in := engine.Input{Snapshot: e.collector.Poll(e.Gaps), Settings: e.Settings}
@@ -139,6 +141,7 @@ func (e *exporter) poll() {
 		in.Protect = func(p lowering.Poll) *protect.Status { return e.controller.Step(context.Background(), p) }
 	}
 	result := e.Engine.Step(context.Background(), in)
+	e.out.Judge.Delivery.Serve(e.Now(), judges.ServedAlerts(result.Verdicts, result.Incidents))
 	linesBefore := len(e.out.Lines)
 	e.out.addResult(result)
 	if hasChanged := len(e.out.Lines) > linesBefore; hasChanged || result.Polls%pollsPerStartCheck == 0 {

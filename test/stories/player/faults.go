@@ -60,6 +60,31 @@ func (s *Story) crash(c *sim.Consumer, args []string) error {
 	return nil
 }
 
+// fits makes a consumer alternate between two rates, each for some time.
+func (s *Story) fits(c *sim.Consumer, args []string) error {
+	firstFor, firstErr := ParseDuration(args[1])
+	secondFor, secondErr := ParseDuration(args[3])
+	if err := errors.Join(firstErr, secondErr); err != nil {
+		return err
+	}
+	schedule := s.Batches[c]
+	var set func(rate, next string, length, nextLength model.Millis)
+	set = func(rate, next string, length, nextLength model.Millis) {
+		if s.Batches[c] != schedule {
+			return
+		}
+		if rate == "stop" {
+			s.Stop(c)
+		} else {
+			s.Out.Fail(s.read(c, []string{rate}))
+		}
+		s.Out.Judge.ForgetForecasts()
+		s.After(length, func() { set(next, rate, nextLength, length) })
+	}
+	set(args[0], args[2], firstFor, secondFor)
+	return nil
+}
+
 // purgeRead deletes what a group has read, but for its last records, with DeleteRecords. It does so once, or at an interval.
 func (s *Story) purgeRead(args []string) error {
 	i := slices.IndexFunc(s.Consumers, func(c *sim.Consumer) bool { return c.Group == args[0] })

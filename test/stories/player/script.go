@@ -143,6 +143,8 @@ var Commands = map[string]struct {
 	"pulses":            {5, (*Story).pulses},
 	"hot":               {3, (*Story).hot},
 	"crash":             {2, onConsumers((*Story).crash)},
+	"fits":              {5, onConsumers((*Story).fits)},
+	"delivered":         {0, (*Story).printDelivered},
 	"poll":              {1, (*Story).pollInterval},
 	"large":             {0, (*Story).largeCluster},
 	"sidecar":           {0, func(s *Story, _ []string) error { s.Exporter.readsFiles = true; return nil }},

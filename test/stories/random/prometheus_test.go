@@ -29,7 +29,7 @@ import (
 	"kafka-retention-exporter/verdict/wording"
 )
 
-const scrapeInterval = 30 * sim.Second
+const scrapeInterval = judges.EvaluationInterval
 
 // These folders each have a rule file and an Alertmanager file.
 const (
@@ -42,6 +42,14 @@ type scrapes map[string]map[int]float64
 
 // add notes a scrape of an exporter. It leaves out the alerts that can neither page nor inhibit a page.
 func (s scrapes) add(c *sim.Cluster, job, instance string, alerts []judges.ServedAlert) {
+	cannotPage := func(a judges.ServedAlert) bool {
+		return a.Name != verdict.RecordsLost && a.Name != verdict.LossPredicted
+	}
+	s.addAll(c, job, instance, slices.DeleteFunc(slices.Clone(alerts), cannotPage))
+}
+
+// addAll notes a scrape of an exporter with all its alerts.
+func (s scrapes) addAll(c *sim.Cluster, job, instance string, alerts []judges.ServedAlert) {
 	target := fmt.Sprintf("job=%q,instance=%q", job, instance)
 	sample := func(series string, value float64) {
 		if s[series] == nil {
@@ -51,14 +59,11 @@ func (s scrapes) add(c *sim.Cluster, job, instance string, alerts []judges.Serve
 	}
 	sample("kafka_retention_up{"+target+"}", 1)
 	for _, a := range alerts {
-		if a.Name != verdict.RecordsLost && a.Name != verdict.LossPredicted {
-			continue
-		}
 		message := crc32.ChecksumIEEE([]byte(wording.Message(a.Decision, shell.NoLogin)))
 		deadline := view.UnixSeconds(a.Deadline.Or(model.Forever)) - view.UnixSeconds(c.Now.Add(-c.Elapsed()))
 		for _, reason := range a.Reasons() {
-			labels := fmt.Sprintf(`%s,alert=%q,consumergroup=%q,topic=%q,severity=%q,owner=%q,reason=%q,message="%x"`,
-				target, a.Name, a.Group, a.Topic, a.Severity, a.Owner, reason, message)
+			labels := fmt.Sprintf(`%s,alert=%q,consumergroup=%q,topic=%q,severity=%q,owner=%q,status=%q,reason=%q,message="%x"`,
+				target, a.Name, a.Group, a.Topic, a.Severity, a.Owner, a.Status, reason, message)
 			sample("kafka_retention_verdict_alert{"+emptyLabel.ReplaceAllString(labels, "")+"}", deadline)
 		}
 	}
@@ -103,7 +108,7 @@ var (
 	labelOfSample  = regexp.MustCompile(`(\w+)="([^"]*)"`)
 )
 
-// evaluate runs the rules for pages in a folder, and returns the alerts that fire and that its inhibit rules let through. promtool
+// evaluate runs the rules for groups in a folder, and returns the alerts that fire and that its inhibit rules let through. promtool
 // prints a result only if it is not the expected one, so this expects each to be empty.
 func (s scrapes) evaluate(t *testing.T, folder string, interval, end model.Millis) evaluations {
 	t.Helper()
@@ -115,7 +120,7 @@ func (s scrapes) evaluate(t *testing.T, folder string, interval, end model.Milli
 		queries = append(queries, map[string]string{"expr": firingQuery, "eval_time": judges.Clock(at)})
 	}
 	dir := t.TempDir()
-	writeYAML(t, filepath.Join(dir, "rules.yml"), rulesForPages(t, folder))
+	writeYAML(t, filepath.Join(dir, "rules.yml"), rulesForGroups(t, folder))
 	writeYAML(t, filepath.Join(dir, "test.yml"), map[string]any{
 		"rule_files": []string{"rules.yml"}, "evaluation_interval": judges.Clock(interval),
 		"tests": []map[string]any{{"interval": judges.Clock(scrapeInterval), "input_series": s.inputSeries(), "promql_expr_test": queries}},
@@ -126,10 +131,7 @@ func (s scrapes) evaluate(t *testing.T, folder string, interval, end model.Milli
 		t.Fatalf("promtool: %v\n%s", err, out)
 	}
 
-	var example struct {
-		InhibitRules []inhibitRule `yaml:"inhibit_rules"`
-	}
-	readYAML(t, filepath.Join(folder, "alertmanager.example.yml"), &example)
+	inhibitions := inhibitionsIn(t, folder)
 	sent := evaluations{}
 	for _, result := range results {
 		at, err := player.ParseDuration(result[1])
@@ -138,7 +140,7 @@ func (s scrapes) evaluate(t *testing.T, folder string, interval, end model.Milli
 		}
 		firing := parseAlerts(result[2])
 		sent[at] = slices.DeleteFunc(slices.Clone(firing), func(a sentAlert) bool {
-			return slices.ContainsFunc(example.InhibitRules, func(r inhibitRule) bool { return r.inhibits(firing, a) })
+			return slices.ContainsFunc(firing, func(source sentAlert) bool { return inhibitions.Inhibit(source.labels, a.labels) })
 		})
 	}
 	return sent
@@ -155,10 +157,10 @@ func parseAlerts(result string) (alerts []sentAlert) {
 	return alerts
 }
 
-var ruleForPages = regexp.MustCompile(`(RecordsLost|LossPredicted|:alert:min|:kept_alert|:last_alert|:exporter_missed)$`)
+var ruleForGroups = regexp.MustCompile(`(RecordsLost|LossPredicted|HalfUsed|NotConsumed|ForecastMissing|:alert:min|:kept_alert|:last_alert|:exporter_missed)$`)
 
-// rulesForPages returns the rules that decide whether a group pages, in their order and without their annotations.
-func rulesForPages(t *testing.T, folder string) map[string]any {
+// rulesForGroups returns the rules that decide whether a group warns or pages, in their order and without their annotations.
+func rulesForGroups(t *testing.T, folder string) map[string]any {
 	var file struct {
 		Groups []struct{ Rules []map[string]any }
 	}
@@ -166,7 +168,7 @@ func rulesForPages(t *testing.T, folder string) map[string]any {
 	var rules []map[string]any
 	for _, group := range file.Groups {
 		for _, rule := range group.Rules {
-			if ruleForPages.MatchString(fmt.Sprint(rule["alert"])) || ruleForPages.MatchString(fmt.Sprint(rule["record"])) {
+			if ruleForGroups.MatchString(fmt.Sprint(rule["alert"])) || ruleForGroups.MatchString(fmt.Sprint(rule["record"])) {
 				delete(rule, "annotations")
 				rules = append(rules, rule)
 			}
@@ -175,34 +177,17 @@ func rulesForPages(t *testing.T, folder string) map[string]any {
 	return map[string]any{"groups": []map[string]any{{"name": "pages", "rules": rules}}}
 }
 
-type inhibitRule struct {
-	Source []string `yaml:"source_matchers"`
-	Target []string `yaml:"target_matchers"`
-	Equal  []string
-}
-
-func (r inhibitRule) inhibits(firing []sentAlert, target sentAlert) bool {
-	return target.matches(r.Target) && slices.ContainsFunc(firing, func(source sentAlert) bool {
-		differs := func(name string) bool { return source.labels[name] != target.labels[name] }
-		return !slices.ContainsFunc(r.Equal, differs) && source.matches(r.Source)
-	})
-}
-
-var matcherParts = regexp.MustCompile(`^(\w+) (=|!=|=~) "(.*)"$`)
-
-func (a sentAlert) matches(matchers []string) bool {
-	for _, matcher := range matchers {
-		parts := matcherParts.FindStringSubmatch(matcher)
-		value, operator, operand := a.labels[parts[1]], parts[2], parts[3]
-		isEqual := value == operand
-		if operator == "=~" {
-			isEqual = regexp.MustCompile("^(?:" + operand + ")$").MatchString(value)
-		}
-		if isEqual == (operator == "!=") {
-			return false
-		}
+func inhibitionsIn(t *testing.T, folder string) judges.Inhibitions {
+	t.Helper()
+	config, err := os.ReadFile(filepath.Join(folder, "alertmanager.example.yml"))
+	if err != nil {
+		t.Fatal(err)
 	}
-	return true
+	inhibitions, err := judges.ParseInhibitions(string(config))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return inhibitions
 }
 
 // pages returns the critical alerts of a job at one evaluation.
