@@ -21,6 +21,8 @@ type condition struct {
 	expected model.Maybe[model.Instant]
 	// byAge is as in forecast.Deadline.
 	byAge bool
+	// assumesStop is set if deadline holds only if the group reads no more, although its rate may be known.
+	assumesStop bool
 
 	// doubts are the guesses that the risk needs no page, and hasOpenPage is set if it continues a page for which there is no
 	// new fact. The pager weighs both.

@@ -47,6 +47,7 @@ func (d *decider) decide(s *situation, v *Verdict) {
 		v.SkippedDeadline = finder.firstDeletionOfSkipped(v.Alerts)
 	}
 	v.Unsure = finder.unsureLosses(v.Alerts)
+	v.lastPage = s.nextLastPage(v.Alerts)
 	v.established = s.isEstablished(v)
 	(&diagnosis{s}).setTrend(v)
 }

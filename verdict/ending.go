@@ -7,6 +7,8 @@ package verdict
 //   - A limit, a threshold or an override has changed, or a deletion has moved with the traffic.
 //   - The page has lasted for threshold.RecentLoss after a loss, or for threshold.UnresolvedLoss after an expiry.
 //
+// Once a page has returned, commits end it only if a stop of the group would no longer page; see returned.go.
+//
 // The guesses that keep a page from starting, such as that an offset is a transaction marker, do not end one. Nor does a
 // loss that has shortened the backlog. keep.go covers inputs that are missing.
 
@@ -36,6 +38,7 @@ func (rf *riskFinder) markOpenPage() {
 			rf.add(lostCondition(f))
 		case f.Position.HasExpired() && (raisedPage || f.ExpiredUnread().Or(0) > 0):
 			open = rf.keepUrgent(f, OffsetsExpired) // A partition that has not raised the page needs the same cure.
+		case rf.lastPage.HasEnded && page.pages() && rf.keepUntilStopIsSafe(f):
 		case !raisedPage:
 			continue
 		case f.IsOutOfRange():

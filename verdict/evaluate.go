@@ -265,7 +265,7 @@ func (j *Judge) loadSituation(s *situation, e *evaluation, v, last *Verdict, for
 	}
 	s.cover = e.in.coverOf(v.Group, v.Topic)
 	if last != nil {
-		s.previous, v.course = last.Alerts, last.course
+		s.previous, s.lastPage, v.course = last.Alerts, last.lastPage, last.course
 	}
 	s.trackDepartures(v, last)
 	s.loadPairs(extension, forecasts)

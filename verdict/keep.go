@@ -66,13 +66,25 @@ func (l *lifecycle) lacksInput(a *Alert) bool {
 		return l.report.MayLackOffsetsOf(l.Group, l.snapshot)
 	}
 	// The risk Losing means that the group is still below the log start, so that its loss is not over.
-	isAboutPastLoss := a.Name == RecordsLost && a.state.Risk != Losing
+	isAboutPastLoss := a.Name == RecordsLost && a.state.Risk != Losing && !l.hasOnlyPageForNextLoss(a)
 	warnsOfSkip := a.Name == LossPredicted && a.Reason == skippedReason
 	if isAboutPastLoss || warnsOfSkip {
 		// An alert about a past loss or skipped records ends by the report's list of losses, and needs no forecast.
 		return false
 	}
 	return l.anyAlertingPair(a, func(f *forecast.Pair) bool { return l.pairLacksInput(a, f) })
+}
+
+// hasOnlyPageForNextLoss reports whether a RecordsLost alert is also the page for a coming loss, and no other page takes that over.
+func (l *lifecycle) hasOnlyPageForNextLoss(a *Alert) bool {
+	if a.state.Risk == Skipped || a.state.PageAt == 0 {
+		return false
+	}
+	predicted, _ := l.risks.highestSeverity(alertID{name: LossPredicted}, toRaise)
+	isNear := func(f *forecast.Pair) bool {
+		return l.thresholds.severityOfDeadline(a.Deadline, f) == alertconfig.Critical
+	}
+	return predicted != alertconfig.Critical && l.anyAlertingPair(a, isNear)
 }
 
 // pairLacksInput reports whether the forecast f lacks a value that is needed to tell whether the alert's risk is over
@@ -128,10 +140,11 @@ func (l *lifecycle) fallsEvenIfStopped(a *Alert, f *forecast.Pair) bool {
 	return l.thresholds.severityOfDeadline(f.LossIfStopped(l.now).At, f).Rank() < a.state.Severity.Rank()
 }
 
-// hidesEarlierDeadline reports whether old, a LossPredicted alert, must keep its deadline rather than take the later
+// hidesEarlierDeadline reports whether old, an alert about a coming loss, must keep its deadline rather than take the later
 // deadline of lead. It must if the partition with the old deadline lacks an input, and so may be as urgent as before.
 func (l *lifecycle) hidesEarlierDeadline(lead *condition, old Alert) bool {
-	if lead.id.name != LossPredicted || compareDeadlines(old.Deadline, lead.deadline) >= 0 {
+	mayHideDeadline := lead.id.name == LossPredicted || lead.risk == Lost
+	if !mayHideDeadline || compareDeadlines(old.Deadline, lead.deadline) >= 0 {
 		return false
 	}
 	samePartition := lead.pair.Key.Partition == old.state.Partition

@@ -61,6 +61,7 @@ type Retirement uint8
 const (
 	NotRetired       Retirement = iota // The group is in use, or the operator has said that it must read.
 	RetireByOverride                   // Deleting the group would not end the alert.
+	RetireFromTopic                    // The group goes on without the topic. The operator can delete its offsets there, or set required: false.
 	RetireByEither                     // The operator can delete the group, or set required: false.
 )
 
@@ -182,11 +183,19 @@ func (p *alertPlanner) planForUnconsumed(steps *Plan) {
 	}
 }
 
-// retirement returns how to end the alerts of a group without members, in case it is no longer in use; a crashed group
+// retirement returns how to end the alerts of a group without members on the topic, in case it is no longer in use; a crash
 // looks the same. A group is in use if it keeps joining and leaving, commits without joining, or has run and skipped records.
 func (p *alertPlanner) retirement() Retirement {
 	f := p.lead.pair
-	if p.required || f == nil || f.Standing.GroupState != model.EmptyState || f.Standing.GroupKind == model.KindExternal {
+	if p.required || f == nil || f.Standing.GroupKind == model.KindExternal {
+		return NotRetired
+	}
+	switch isExpectedBack := p.alert.Cause == Left && f.Status.Expected(); {
+	case isExpectedBack && f.Position.IsCommitted():
+		return RetireFromTopic
+	case isExpectedBack:
+		return RetireByOverride
+	case f.Standing.GroupState != model.EmptyState:
 		return NotRetired
 	}
 	stillCommits := f.Status == forecast.StatusActive && !f.Position.HasExpired() && !p.hasLostAllMembers(f)

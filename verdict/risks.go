@@ -74,7 +74,8 @@ func (r *risks) highestSeverity(id alertID, mode thresholdMode) (highest Severit
 
 // leadingCondition picks the condition (one risk on one partition) that the message of the alert id describes, or nil
 // if there is none. As a rule, that is the primary condition with the earliest deadline. A condition is primary if
-// unread records are lost at its deadline. Any other is picked only if it warns or pages and no primary one does.
+// unread records are lost at its deadline. Any other is picked only if it warns or pages and no primary one does,
+// and a past loss only if the next is not known.
 func (r *risks) leadingCondition(id alertID) *condition {
 	if id.name == RecordsLost {
 		if lead := r.leadingFurtherLoss(id); lead != nil {
@@ -85,7 +86,11 @@ func (r *risks) leadingCondition(id alertID) *condition {
 	isPrimary := func(c *condition) bool { return c.id == id && !c.secondary }
 	firstSupportingPrimary := r.earliestCondition(func(c *condition) bool { return supports(c) && isPrimary(c) })
 	if firstSupportingPrimary == nil {
-		return cmp.Or(r.earliestCondition(supports), r.earliestCondition(isPrimary))
+		lead := r.earliestCondition(supports)
+		if lead == nil || lead.risk == Lost && r.knowsNextLoss(id) {
+			return r.earliestCondition(isPrimary)
+		}
+		return lead
 	}
 	if firstSupportingPrimary.isUndatedExpiry() {
 		return firstSupportingPrimary // It may come before any deadline that is too far off to warn.
@@ -98,6 +103,21 @@ func (r *risks) leadingCondition(id alertID) *condition {
 		}
 		return isPrimary(c)
 	})
+}
+
+// knowsNextLoss reports whether the alert id has a coming loss that would page in time, and none whose time is unknown. A past loss
+// gives way to its deadline, however far off that is.
+func (r *risks) knowsNextLoss(id alertID) (knows bool) {
+	for _, c := range r.conditions {
+		if c.id != id || c.secondary {
+			continue
+		}
+		if !c.deadline.IsKnown() {
+			return false
+		}
+		knows = knows || !r.pager.forRiskAlone().decide(c, toRaise).isNever()
+	}
+	return knows && !r.lacksForecast && !slices.ContainsFunc(r.pairs, r.mayExpireAtAnyTime)
 }
 
 // leadingFurtherLoss picks the condition (one risk on one partition) that a RecordsLost alert describes while the loss
@@ -127,7 +147,7 @@ func (r *risks) leadingFurtherLoss(id alertID) *condition {
 	// Otherwise the message keeps the advice on the further loss, which also helps against deletions on other
 	// partitions, and shows the earliest deadline of all.
 	lead := *furtherLoss
-	lead.deadline, lead.byAge = first.deadline, first.byAge
+	lead.deadline, lead.byAge, lead.assumesStop = first.deadline, first.byAge, first.assumesStop
 	return &lead
 }
 

@@ -9,13 +9,14 @@ import (
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
-// savedVerdict is the form in which the state file stores a verdict that has alerts, or whose group is established.
+// savedVerdict is the form in which the state file stores a verdict that has alerts or has paged lately, or whose group is established.
 type savedVerdict struct {
 	Group       string       `json:"g"`
 	Topic       string       `json:"t,omitempty"`
 	Alerts      []savedAlert `json:"as"`
 	Departures  *departures  `json:"dp,omitempty"`
 	Established bool         `json:"es,omitempty"`
+	LastPage    lastPage     `json:"lp,omitzero"`
 }
 
 // savedAlert is an alert in the format of the state file.
@@ -57,13 +58,13 @@ type Text struct {
 func Save(verdicts []Verdict, textOf func(*Decision) Text) (records []json.RawMessage) {
 	for i := range verdicts {
 		v := &verdicts[i]
-		saved := savedVerdict{Group: v.Group, Topic: v.Topic, Departures: v.departures, Established: v.established}
+		saved := savedVerdict{Group: v.Group, Topic: v.Topic, Departures: v.departures, Established: v.established, LastPage: v.lastPage}
 		for j := range v.Alerts {
 			if a := &v.Alerts[j]; a.Name != NotConsumed {
 				saved.Alerts = append(saved.Alerts, a.toSaved(textOf(a.Decision)))
 			}
 		}
-		if len(saved.Alerts) == 0 && !saved.Established {
+		if len(saved.Alerts) == 0 && !saved.Established && saved.LastPage == (lastPage{}) {
 			continue
 		}
 		if record, err := json.Marshal(saved); err == nil { // Marshal fails only for a rate that is not finite.
@@ -96,7 +97,7 @@ func (j *Judge) Restore(records []json.RawMessage) (verdicts []Verdict) {
 		if json.Unmarshal(record, &saved) != nil {
 			continue
 		}
-		v := Verdict{Group: saved.Group, Topic: saved.Topic, departures: saved.Departures, established: saved.Established}
+		v := Verdict{Group: saved.Group, Topic: saved.Topic, departures: saved.Departures, established: saved.Established, lastPage: saved.LastPage}
 		for i := range saved.Alerts {
 			a := saved.Alerts[i].toAlert()
 			isValid := slices.Contains(savedNames, a.Name) && a.state.Severity.Rank() > 0

@@ -11,7 +11,7 @@ import (
 )
 
 // situation is what one report shows about one group on one topic, and what the operator has said about it. It lasts for
-// one report: what the next needs goes into the Verdict, and comes back in the fields previous and departures.
+// one report: what the next needs goes into the Verdict, and comes back in the fields previous, departures and lastPage.
 type situation struct {
 	*evaluation
 	model.ReaderKey
@@ -30,6 +30,7 @@ type situation struct {
 	protection plan.Protection
 	cover      plan.Cover
 	departures *departures
+	lastPage   lastPage
 }
 
 // previousCause returns the cause of the most urgent alert in the last verdict, or NoCause if there was no alert.

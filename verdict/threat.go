@@ -28,6 +28,8 @@ type Threat struct {
 	Deletion *Deletion
 	// ByAge is set if the deadline is when the records are as old as retention.ms. They may be deleted much later.
 	ByAge bool
+	// AssumesStop is set if the deadline holds only if the group stops. At its present rate, it loses records later or never.
+	AssumesStop bool
 	// UsedThreshold is the share of the retention at which a lag warns. NearlyUsed is set if the lag has fallen just below it.
 	UsedThreshold float64
 	NearlyUsed    bool
@@ -68,7 +70,7 @@ const (
 	NoPremise    Premise = iota
 	IfNoMarker           // The only unread offset may be a transaction marker.
 	IfSurgeLasts         // The traffic is far above its usual rate.
-	IfStopped            // The consumption rate is unknown.
+	IfStopped            // The consumption rate is unknown, or the page has returned.
 )
 
 // Expiry describes the expiry of a group's committed offsets.
@@ -133,7 +135,7 @@ func threatOf(r *risks, c *condition) Threat {
 	if c.risk == Unknown {
 		return Threat{MissingReason: c.id.reason}
 	}
-	t := Threat{ByAge: c.byAge, Extended: r.extended, ProtectedUntil: r.protection.Until}
+	t := Threat{ByAge: c.byAge, AssumesStop: c.assumesStop, Extended: r.extended, ProtectedUntil: r.protection.Until}
 	t.NoLossExpected = r.orNextLoss(c.deadline) == never() && !r.lacksForecast
 	if c.id.name == RecordsLost {
 		t.Lost = lostRecords(r.situation, c)
@@ -250,6 +252,8 @@ func deletionOf(s *situation, c *condition) *Deletion {
 	switch {
 	case MayBeMarker(f) && markerCounts:
 		d.Premise = IfNoMarker
+	case c.assumesStop:
+		d.Premise = IfStopped
 	case assumesSurge && !c.byAge:
 		d.Premise = IfSurgeLasts
 	case f.Status.Expected() && f.Assess(s.now).IfStopped:

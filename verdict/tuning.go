@@ -27,6 +27,9 @@ const (
 	maxDepartureGap = 10 * minute
 )
 
+// A page that begins within returnWithin of the end of another has returned.
+const returnWithin = 24 * 60 * minute
+
 // absentFactor times Input.MaxAge is how long an alert is remembered after its committed offsets have gone missing.
 // That is longer than the ten polls for which the predictor remembers a missing offset.
 const absentFactor = 4

@@ -52,6 +52,7 @@ type Verdict struct {
 	Decision *Decision
 
 	lag         Lag
+	lastPage    lastPage
 	course      backlogCourse
 	use         Use
 	mayPage     bool        // mayPage is set unless the pager holds back every page of the group on the topic.

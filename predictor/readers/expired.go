@@ -38,8 +38,11 @@ func (rs *Set) followPair(key model.PairKey, pair *pairstate.Pair) {
 	if g == nil || !pair.Expired() {
 		return
 	}
+	if pair.KeepsLeaving(rs.snapshot.At) {
+		pair.ObserveMembers(g, key.Topic, pairstate.TopicProgress{IsBehind: true}, rs.snapshot.At)
+	}
 	// The pair remembers these facts, because they are no longer known once its group is not reported.
-	if !usesConsumerOffsets(g) || pairstate.Unsubscribed(g, key.Topic) || rs.rules.onlyVisits(key.Reader()) {
+	if !usesConsumerOffsets(g) || pair.HasLeft(g, key.Topic, rs.snapshot.At) || rs.rules.onlyVisits(key.Reader()) {
 		pair.Unfollow()
 	}
 	part := rs.partitionWithNews(key, pair.TopicID(), pair.OffsetValue())

@@ -240,7 +240,7 @@ func (rs *Set) partitionsWithoutOffsets() (byGroup map[string][]*logs.Partition,
 		if offset.Removed && g.Kind == model.KindShare {
 			continue // Share group offsets never expire, so someone removed this one on purpose.
 		}
-		hasLeft := (pair.Activity().Left || pairstate.Unsubscribed(&g, key.Topic)) && !pair.Required()
+		hasLeft := (pair.Activity().Left || pair.HasLeft(&g, key.Topic, rs.snapshot.At)) && !pair.Required()
 		switch {
 		case hasLeft && expired && pair.OffsetValue() < part.State.Log().End():
 			expiredAndLeft[key.Reader()] = true

@@ -53,7 +53,7 @@ func (rs *Set) proofOfDeletion(key model.PairKey, pair *pairstate.Pair) expiry.P
 	return rs.groups.ProofOfDeletion(key.Group, expiry.Missing{
 		Commit:     pair.ExpiryFacts(key.Topic),
 		ByConsumer: pair.LastCommit().HasEpoch() || keptMoving,
-		Left:       pair.Activity().Left,
+		Left:       pair.LacksMember(),
 		Written:    rs.writtenBeforeCommit(key, pair),
 	}, now)
 }

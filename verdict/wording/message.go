@@ -103,7 +103,7 @@ func eventOf(d *verdict.Decision) string {
 
 // willOrMay returns the auxiliary verb for what happens at the deadline.
 func willOrMay(t *verdict.Threat) string {
-	if t.ByAge {
+	if t.ByAge || t.AssumesStop {
 		return "may"
 	}
 	return "will"

@@ -288,6 +288,9 @@ func causeSteps(p *verdict.GroupPlan) (steps []PlanStep) {
 			continue
 		}
 		note := sentences(why, remedy)
+		if c.Decision.Plan.Retirement == verdict.RetireFromTopic {
+			note += " If that consumer was removed for good, delete the group's offsets on the topic instead, which ends the alert."
+		}
 		if len(p.Causes) > 1 {
 			note = fmt.Sprintf("On %s: %s", topicList(c.Topics), note)
 		}

@@ -59,7 +59,11 @@ func (t *Tracker) updateCycles(log *history.Log, r Reading, waitUnit model.Milli
 	advanced := t.polls > 0 && r.Offset > last
 	// inactiveFor ends at the previous poll and not at r.At, so that the time of missed polls does not count as a
 	// pause.
-	if advanced && t.inactiveFor() >= t.pauseLimit(waitUnit) {
+	pauseLimit := t.pauseLimit(waitUnit)
+	if t.membersLeft { // Short runs have one commit each, so their commit interval is that between the runs.
+		pauseLimit = pauseIntervals * waitUnit
+	}
+	if advanced && t.inactiveFor() >= pauseLimit {
 		t.cycles = t.cycles.observe(log, resumption{stoppedAt: t.activeAt, at: r.At, offset: last})
 	}
 }

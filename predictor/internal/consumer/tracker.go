@@ -94,7 +94,7 @@ type Reading struct {
 	MovedByTool bool
 	Inactive    bool // No poll has seen the group with a member or with a changed offset.
 	Undated     bool // The timestamp of the record at Offset is still being looked up.
-	NoMembers   bool // The group had members and has none.
+	NoMembers   bool // The group had members and has none, or those of the topic are away for a while.
 }
 
 // State is what a Tracker concludes about its consumer from the polls so far.

@@ -173,6 +173,9 @@ type Commit struct {
 	hasEpoch bool                       // The commit has a leader epoch, which Kafka's tools do not send.
 	Deleted  bool                       // The offset was removed before it could expire.
 	inferred bool                       // The commit's time bounds come from a checkpoint or from ListGroups.
+
+	// MembersKeepLeaving is set if the topic's members come and go. They then keep the offset only until they next leave.
+	MembersKeepLeaving bool
 }
 
 // observedTime returns a lower bound on the time of the commit, normally the last OffsetFetch that did not show it yet.

@@ -52,8 +52,11 @@ func (p policy) expires(g *model.Group, lastMembersAt model.Maybe[model.Instant]
 }
 
 // expiresWithMembers returns the earliest expiry in a group that has members. Only its offsets on topics that no
-// member subscribes to can expire.
+// member subscribes to can expire, or that will soon have none again.
 func (p policy) expiresWithMembers(g *model.Group, commits []Commit) model.Maybe[model.Instant] {
+	if len(commits) == 1 && commits[0].MembersKeepLeaving {
+		return p.firstExpiry(commits, nil, Commit.observedTime)
+	}
 	stableConsumers := g.ProtocolType == "consumer" && g.State == "Stable"
 	if g.Kind == model.KindClassic && !stableConsumers {
 		// The coordinator knows the subscriptions of a classic group only while it is a stable group of consumers.

@@ -72,15 +72,16 @@ func (s *GroupActivity) Apply(poll *Poll) {
 	for i := 0; i < len(s.pairs) && !g.HasMembers(); i++ {
 		s.pairs[i].undoLeaving(poll)
 	}
-	unused := s.unusedTopics()
+	unused, progress := s.unusedTopics(), s.progressSinceLeaving(poll)
 	for _, pair := range s.pairs {
+		pair.ObserveMembers(g, pair.topic, progress[pair.topic], now)
 		a := &pair.activity
 		if hasRunOn := poll.PreviousRead > poll.Absence.Empty; hasRunOn && !a.Left && Unsubscribed(g, pair.topic) {
 			pair.editRare().leftAt = now
 		}
 		switch {
 		case g.HasMembers() && g.Subscribed != nil: // The subscriptions show which topics the group uses.
-			*a = Activity{Left: Unsubscribed(g, pair.topic)}
+			*a = Activity{Left: pair.HasLeft(g, pair.topic, now)}
 		case g.HasMembers() && !g.Rebalancing():
 			// The members' subscriptions are unknown, so Left may stay set but is never newly set.
 			*a = Activity{Left: a.Left && unused[pair.topic]}

@@ -56,6 +56,7 @@ func (q *Pair) Save(key model.PairKey, now model.Instant) Saved {
 		ReadOlder:     q.HasReadOlder(),
 		MarkerStays:   q.rare().markerStays,
 		LeftAt:        q.rare().leftAt,
+		Leavings:      q.rare().leavings,
 		Wakes:         q.rare().wakes,
 		Assigned:      q.AssignedWhileCommitting(),
 	}
@@ -155,7 +156,7 @@ func (s *Saved) uncommonState() uncommonState {
 		expires: max(0, s.Expires), restoredAt: max(0, s.Restored), lastRead: cloneOf(s.LastRead), recoveries: cloneOf(s.Recoveries),
 		wait: s.Wait.clone(), resetUnproven: s.ResetUnproven, unfollowed: s.Unfollowed,
 		replaying: s.Replaying, wakes: s.Wakes, assigned: s.Assigned, overshoot: cloneOf(s.Overshoot), markerStays: s.MarkerStays,
-		leftAt: s.LeftAt, deletion: cloneOf(s.Deletion), readOlder: s.ReadOlder,
+		leftAt: s.LeftAt, leavings: s.Leavings, deletion: cloneOf(s.Deletion), readOlder: s.ReadOlder,
 	}
 	if s.Replaying {
 		rare.replayedFrom = s.Position

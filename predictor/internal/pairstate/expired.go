@@ -104,7 +104,7 @@ func (q *Pair) DeletedSinceExpiry(log *history.Log, hasReturned bool, now model.
 // lastIdleAt returns the time of the last earlier poll at which no member of the group was consuming the topic, or 0 if
 // there was no such poll. poll.Absence.Idle is the last poll at which the group was absent or empty.
 func (q *Pair) lastIdleAt(poll *Poll) model.Instant {
-	if q.activity.Left {
+	if q.LacksMember() {
 		// The group has stopped consuming this topic, even if it has members. So the previous poll that fetched its
 		// offsets (PreviousRead) was idle too.
 		return max(poll.Absence.Idle, poll.PreviousRead)

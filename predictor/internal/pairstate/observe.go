@@ -261,7 +261,7 @@ func (q *Pair) observeConsumption(poll *Poll, moved bool) {
 		AfterLoss:   q.counter.BelowLogStart() || q.resets.jumped,
 		MovedByTool: moved && slowest == log.Start() && !poll.Group.HasMembers(),
 		Inactive:    q.activity.Inactive,
-		NoMembers:   ConsumersLeft(poll.Group),
+		NoMembers:   ConsumersLeft(poll.Group) || q.KeepsLeaving(q.readAt) && Unsubscribed(poll.Group, poll.Key.Topic),
 		Undated:     !moved && poll.awaitsTimestamp(slowest),
 	})
 }

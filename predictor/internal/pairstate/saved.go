@@ -111,6 +111,8 @@ type Saved struct {
 	Assigned int32 `json:"an,omitempty"`
 	// LeftAt is when the group left the topic while other members ran on, or 0 if it has been without members since.
 	LeftAt model.Instant `json:"la,omitempty"`
+	// Leavings is set if the topic has lost its last member, and the group has not kept up there since.
+	Leavings Leavings `json:"lv,omitzero"`
 	// MarkerStays is set only for a group that never joins.
 	MarkerStays MarkerStays `json:"ms,omitzero"`
 }

@@ -109,5 +109,9 @@ const purgeDelayPolls = 2
 // longestShutdown is for how long after the consumer of one topic the other members of a group may stop with it: 15 minutes.
 const longestShutdown = model.Millis(900_000)
 
+// expectedBackWithin is for how long a member is expected back after the first, the second and each later leaving of a topic:
+// not at all, an hour and a day. A deployment that is rolled back and forward leaves twice, and must not page.
+var expectedBackWithin = [...]model.Millis{0, 3_600_000, 86_400_000}
+
 // returnWindow is for how long after the deletion of a losing group's offsets its next commit is compared with them: a day.
 const returnWindow = model.Millis(86_400_000)

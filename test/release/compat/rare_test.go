@@ -44,11 +44,11 @@ var rareFields = map[string]string{
 	"history":    "e.b e.g e.o e.s gb i.o lw.lowered.f ps.r",
 	"incident":   "f.re f.st m o",
 	"loss":       "ag be cl mm nc os rp.p su td us",
-	"pair":       "cl de dl.a dl.f m.d nt ob ot ro wk xa y.r z.d z.f",
+	"pair":       "cl de dl.a dl.f la lv.a lv.d lv.n lv.o m.d nt ob ot ro wk xa y.r z.d z.f",
 	"partition":  "f ls rs.d rs.g rs.m rs.u",
 	"raise":      "l.d n s",
 	"remembered": "b t.a t.r t.ro t.v t.w t.o.as t.o.c t.o.d t.o.f t.o.l t.o.le t.o.m t.o.o t.o.p t.o.sk t.o.ts",
-	"verdict":    "as.p as.to",
+	"verdict":    "as.p as.to lp.e lp.f",
 	"topic":      "freed_bytes risk.why risk.cure risk.only_warns wait.recovered unsafe yielded groups.once_more groups.skip_doubts.1.rewound limits.restore_in_flight",
 	"offsets":    "groups.guarded-found.offsets.1.may_expire",
 }
@@ -220,6 +220,11 @@ func (in *incident) addRareMembers() {
 	// A group subscribes to a second topic, and never commits there.
 	in.member(10, 62, "silent", "parcels")
 	in.member(63, 80, "silent", "parcels", kgo.ConsumeTopics("parcels", "labels"), kgo.DisableAutoCommit())
+
+	// One listener of a group leaves its topic, and returns once without a commit.
+	in.member(80, lastMinute+1, "looping", "parcels")
+	in.member(80, 95, "looping", "labels")
+	in.member(100, 103, "looping", "labels", kgo.DisableAutoCommit())
 
 	// A member removes an offset that is out of range, as KafkaJS does.
 	in.member(10, 60, "clearer", "labels")

@@ -21,7 +21,7 @@ import (
 //   - It pages at most twice, although it goes on losing records, and warns at most three times of an expiry.
 //   - A control never pages.
 func TestFaultsThatComeAndGo(t *testing.T) {
-	judgeSeeds(t, seeds{quick: 2, long: 72, all: 300}, func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 3, 7021, 7084, 7093, 7105), func(seed uint64) judgement {
 		poll := []model.Millis{judges.Defaults.Poll, sim.Minute, sim.Minute, 2 * sim.Minute, 2 * sim.Minute}[seed%5]
 		script := newIntermittentScript(seed, 2*sim.Day, poll)
 		s := player.New()
