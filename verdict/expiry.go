@@ -127,7 +127,7 @@ func (rf *riskFinder) addExpired(f *forecast.Pair) {
 	c := condition{id: alertID{name: LossPredicted}, risk: OffsetsExpired, pair: f, secondary: unread == 0}.at(rf.furtherLoss(f))
 	if !rf.required && !rf.expiredLately(f) {
 		// Most such groups are retired. One that is in use again may have skipped the records, without a commit that shows it.
-		if unread > 0 && !f.Standing.NeverJoined && (isSubscribed || slices.ContainsFunc(rf.pairs, rf.hasOrLatelyHadOffset)) {
+		if unread > 0 && !f.Standing.NeverJoined && (isSubscribed || f.Standing.KeepsLeaving || slices.ContainsFunc(rf.pairs, rf.hasOrLatelyHadOffset)) {
 			rf.addWithUnread(c, unread, usualRetention(f))
 		}
 		if unread > 0 && !group.HasMembers() && rf.recordsBeganToWait() {

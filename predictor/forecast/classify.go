@@ -80,8 +80,8 @@ func (fc *forecaster) classify(f *Pair, e *readers.Entry, position model.Offset)
 
 // settleStatus is the last step of a forecast, and gives f the status that all outputs show. A required group is expected
 // to read even if it seems retired. So is a group with a backlog on a partition where it has never committed.
-func (fc *forecaster) settleStatus(f *Pair, e *readers.Entry, required bool) {
-	if f.Standing.Unsubscribed && f.Status.Expected() && e.Pair.HasLeft(e.Group, f.Key.Topic, fc.Now) {
+func (fc *forecaster) settleStatus(f *Pair, required bool) {
+	if f.Standing.Unsubscribed && f.Status.Expected() && !f.Standing.KeepsLeaving {
 		f.Status, f.Unconsumed = StatusLeft, f.AsUnconsumed()
 	}
 	if required {

@@ -24,7 +24,7 @@ func (f *Pair) code(c *rows.Coder) {
 }
 
 func (s *Standing) code(c *rows.Coder) {
-	c.Flags(&s.SeenReading, &s.NeverJoined, &s.Unsubscribed)
+	c.Flags(&s.SeenReading, &s.NeverJoined, &s.Unsubscribed, &s.KeepsLeaving)
 	rows.Maybe(c, &s.UsedFor)
 }
 

@@ -38,6 +38,7 @@ func (fc *forecaster) forecast(f *Pair, e *readers.Entry) {
 	f.Standing.GroupState = g.State
 	f.Standing.GroupKind = g.Kind
 	f.Standing.Unsubscribed = e.Unsubscribed
+	f.Standing.KeepsLeaving = e.Pair != nil && e.Pair.KeepsLeaving(fc.Now)
 	// Lapsed means that the group stores its offsets outside Kafka, and that they are stale.
 	if g.Lapsed(fc.Now) {
 		f.Quality.StaleAge = fc.offsetsAge(g)

@@ -77,7 +77,7 @@ func (m *Maker) addPartitions(out *packer, parts []*logs.Partition, index *reade
 			}
 			fc, e := &m.forecasters[i], &index.Entries[position]
 			observer.Pair(position, f, fc.forecastByBehavior(f, e))
-			fc.settleStatus(f, e, e.Required)
+			fc.settleStatus(f, e.Required)
 			out.setPair(position, f)
 			next[i] = e.Next
 		}
@@ -119,7 +119,7 @@ func (m *Maker) Under(topic string, limits logs.Limits, index *readers.Index, al
 			r.Pairs = append(r.Pairs, Pair{})
 			f := &r.Pairs[len(r.Pairs)-1]
 			fc.forecastByBehavior(f, e)
-			fc.settleStatus(f, e, e.Required || alsoRequired != nil && alsoRequired(e.Group.Name, topic))
+			fc.settleStatus(f, e.Required || alsoRequired != nil && alsoRequired(e.Group.Name, topic))
 		}
 		r.Partitions[part.Key] = fc.Outlook()
 	}
@@ -135,7 +135,7 @@ func (m *Maker) Pairs(index *readers.Index, now model.Instant) []Pair {
 		fc.Reset(e.Part, now)
 		fc.reset(index)
 		fc.forecastByBehavior(&pairs[i], e)
-		fc.settleStatus(&pairs[i], e, e.Required)
+		fc.settleStatus(&pairs[i], e.Required)
 	}
 	return pairs
 }

@@ -36,6 +36,8 @@ type Standing struct {
 	// Unsubscribed is set if the group has members and none subscribes to the topic. It is false for a group without
 	// members, whereas StatusLeft persists in that case.
 	Unsubscribed bool
+	// KeepsLeaving is set if the members of the topic come and go, so that one is expected back.
+	KeepsLeaving bool
 	// UsedFor is the time from a new group's appearance to its last member or commit. It is known only if the exporter saw
 	// the group appear, and the group has joined as a consumer. It is unknown for a group that has replaced another, or has
 	// returned after a deletion or an expiry.

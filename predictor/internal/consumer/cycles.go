@@ -61,7 +61,7 @@ func (t *Tracker) updateCycles(log *history.Log, r Reading, waitUnit model.Milli
 	// pause.
 	pauseLimit := t.pauseLimit(waitUnit)
 	if t.membersLeft { // Short runs have one commit each, so their commit interval is that between the runs.
-		pauseLimit = pauseIntervals * waitUnit
+		pauseLimit = waitUnit
 	}
 	if advanced && t.inactiveFor() >= pauseLimit {
 		t.cycles = t.cycles.observe(log, resumption{stoppedAt: t.activeAt, at: r.At, offset: last})

@@ -35,6 +35,9 @@ func (s *Schedule) EarliestExpiry(c Commit, seenAt model.Instant) (at model.Mayb
 	// policy.expires ignores a commit time that was inferred from a checkpoint or a list of groups. Such a time is
 	// still a valid lower bound, so the mark is cleared on this copy of the commit.
 	c.inferred = false
+	if c.MembersKeepLeaving {
+		seenAt = seenAt.Add(-longestStay) // A member may have kept the offset at each check so far.
+	}
 	leftAfter, leftBy := s.lastMemberLeft()
 	at = s.policy.expires(&g.listed, leftAfter, []Commit{c})
 	if !s.outlasted(at, seenAt) {

@@ -46,3 +46,6 @@ const (
 // undatedWait is how long a required group must be stopped before an expiry that cannot be dated is reported. It is
 // longer than a deployment.
 const undatedWait = model.Millis(3_600_000)
+
+// longestStay is for how long members that come and go may keep an offset beyond its expiry without a commit: a day.
+const longestStay = model.Millis(86_400_000)

@@ -24,9 +24,9 @@ type TopicProgress struct {
 // KeepsLeaving reports whether the members of the topic come and go. The group has then not left it, even while none subscribes.
 func (q *Pair) KeepsLeaving(now model.Instant) bool { return now < q.rare().leavings.DueBy }
 
-// HasLeft reports whether the members of g go on without the topic, and none is expected back. q may be nil.
+// HasLeft reports whether the members of g go on without the topic, and none is expected back.
 func (q *Pair) HasLeft(g *model.Group, topic string, now model.Instant) bool {
-	return Unsubscribed(g, topic) && (q == nil || !q.KeepsLeaving(now))
+	return Unsubscribed(g, topic) && !q.KeepsLeaving(now)
 }
 
 // LacksMember reports whether the group went on without the topic at the last poll, for good or for a while.

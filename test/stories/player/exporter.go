@@ -141,7 +141,11 @@ func (e *exporter) poll() {
 		in.Protect = func(p lowering.Poll) *protect.Status { return e.controller.Step(context.Background(), p) }
 	}
 	result := e.Engine.Step(context.Background(), in)
-	e.out.Judge.Delivery.Serve(e.Now(), judges.ServedAlerts(result.Verdicts, result.Incidents))
+	if result.Report == nil { // The rules keep the last alerts until a new exporter has reached the cluster.
+		e.out.Judge.Delivery.RunUntil(e.Now())
+	} else {
+		e.out.Judge.Delivery.Serve(e.Now(), judges.ServedAlerts(result.Verdicts, result.Incidents))
+	}
 	linesBefore := len(e.out.Lines)
 	e.out.addResult(result)
 	if hasChanged := len(e.out.Lines) > linesBefore; hasChanged || result.Polls%pollsPerStartCheck == 0 {

@@ -15,6 +15,7 @@ type intermittentScript struct {
 	retention model.Millis
 	kind      string
 	isControl bool
+	options   string // These are the options of the command that adds billing.
 	// isBeside is set if billing also has a healthy consumer on the topic events.
 	isBeside bool
 	// begins is when the fault or the deployment begins.
@@ -53,14 +54,13 @@ func newIntermittentScript(seed uint64, retention, poll model.Millis) *intermitt
 	}
 	segment := s.duration(retention/100, retention/12)
 	s.describe("topic orders partitions=%d retention.ms=%s segment.ms=%s", 1+s.random.IntN(2), judges.Clock(retention), judges.Clock(segment))
-	options := s.oneOf("", "", "kip848") + s.oneOf("", " lazy")
 	s.describe("topic events rate=0.1")
-	s.describe("group billing orders %s", options)
-	if s.isBeside {
-		s.describe("group billing events %s", options)
-	}
-
+	s.options = s.oneOf("", "", "kip848") + s.oneOf("", " lazy")
 	kind.draw(s)
+	s.describe("group billing orders %s", s.options)
+	if s.isBeside {
+		s.describe("group billing events %s", s.options)
+	}
 	if s.oneIn(4) {
 		s.addFailingReadings()
 	}
@@ -100,7 +100,10 @@ func (s *intermittentScript) drawCrashLoop() {
 	s.add(s.begins, "crash billing/orders %s", judges.Clock(s.period()))
 }
 
+// drawJoining draws members that read nothing. With earliest, they would stand before records that they have read once their
+// offsets expire, and the judge would take the deletion of those for a loss.
 func (s *intermittentScript) drawJoining() {
+	s.options += " latest"
 	s.alternate(s.between(0.1, 0.8), "read billing/orders 0", "stop billing/orders")
 }
 

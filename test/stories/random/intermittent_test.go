@@ -17,11 +17,12 @@ import (
 
 // TestFaultsThatComeAndGo judges what is delivered, on a retention of two days:
 //
-//   - A lasting fault has a warning or a page 12 hours before its first loss, and a page for two of the last six hours.
+//   - A lasting fault warns at least 12 hours before its first loss. It has some alert for 11 of those hours, and a page for two of
+//     the last six.
 //   - It pages at most twice, although it goes on losing records, and warns at most three times of an expiry.
 //   - A control never pages.
 func TestFaultsThatComeAndGo(t *testing.T) {
-	judgeSeeds(t, quarterOf(300, 3, 7021, 7084, 7093, 7105), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 3, 7021, 7084, 7093, 7105, 9074, 9084, 9289), func(seed uint64) judgement {
 		poll := []model.Millis{judges.Defaults.Poll, sim.Minute, sim.Minute, 2 * sim.Minute, 2 * sim.Minute}[seed%5]
 		script := newIntermittentScript(seed, 2*sim.Day, poll)
 		s := player.New()
@@ -52,13 +53,15 @@ type delivered struct {
 	pages int
 	// predictions counts the warnings of a predicted loss.
 	predictions int
-	// warnedFor is for how long some alert had been open without a break at the first loss, and pagedFor is for how much of the
-	// six hours before that a page was.
-	warnedFor, pagedFor model.Millis
+	// warnedAhead is how long before the first loss the first alert came.
+	warnedAhead model.Millis
+	// alertedFor is for how much of the 12 hours before that loss some alert was open, and pagedFor the same for a page and six hours.
+	alertedFor, pagedFor model.Millis
 }
 
 func (d delivered) String() string {
-	return fmt.Sprintf("pages %d, predictions %d, warned for %s, paged for %s", d.pages, d.predictions, judges.Clock(d.warnedFor), judges.Clock(d.pagedFor))
+	return fmt.Sprintf("pages %d, predictions %d, warned %s ahead, alerted for %s, paged for %s",
+		d.pages, d.predictions, judges.Clock(d.warnedAhead), judges.Clock(d.alertedFor), judges.Clock(d.pagedFor))
 }
 
 func deliveredOf(delivery *judges.Delivery, lostAt model.Instant) delivered {
@@ -69,19 +72,18 @@ func deliveredOf(delivery *judges.Delivery, lostAt model.Instant) delivered {
 	}
 	d := delivered{
 		pages: len(delivery.Starts(isPage)), predictions: len(delivery.Starts(predicts)),
-		pagedFor: delivery.OpenFor(isPage, lostAt.Add(-6*sim.Hour), lostAt),
+		alertedFor: delivery.OpenFor(warns, lostAt.Add(-12*sim.Hour), lostAt),
+		pagedFor:   delivery.OpenFor(isPage, lostAt.Add(-6*sim.Hour), lostAt),
 	}
-	for _, began := range delivery.Starts(warns) {
-		if began <= lostAt && slices.ContainsFunc(delivery.At(lostAt), warns) {
-			d.warnedFor = lostAt.Sub(began)
-		}
+	if starts := delivery.Starts(warns); len(starts) > 0 {
+		d.warnedAhead = lostAt.Sub(starts[0])
 	}
 	return d
 }
 
 func (d delivered) checkLastingFault(offsetsExpire bool) error {
 	switch {
-	case d.warnedFor < 12*sim.Hour:
+	case d.warnedAhead < 12*sim.Hour, d.alertedFor < 11*sim.Hour:
 		return fmt.Errorf("the warning is late: %v", d)
 	case d.pagedFor < 2*sim.Hour:
 		return fmt.Errorf("the page is late: %v", d)
