@@ -31,15 +31,23 @@ type LogReader struct {
 	mu sync.Mutex
 }
 
+// takeTurn waits until no other query sends requests, and starts the timeout. The caller must call done.
+func (r *LogReader) takeTurn(ctx context.Context) (_ context.Context, done func()) {
+	r.mu.Lock()
+	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
+	return ctx, func() {
+		cancel()
+		r.mu.Unlock()
+	}
+}
+
 // lacks reports whether the brokers say that a topic does not exist.
 func (r *LogReader) lacks(ctx context.Context, topic string) bool {
 	if r.LacksTopic == nil {
 		return false
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
-	defer cancel()
+	ctx, done := r.takeTurn(ctx)
+	defer done()
 	return r.LacksTopic(ctx, topic)
 }
 
@@ -48,20 +56,16 @@ func (r *LogReader) inherited(ctx context.Context, topic string) []model.Inherit
 	if r.Defaults == nil {
 		return nil
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
-	defer cancel()
+	ctx, done := r.takeTurn(ctx)
+	defer done()
 	return r.Defaults(ctx, topic)
 }
 
 // read returns a topic's logs after locating their segments and the first record that survives the
 // changes. If the lookups for that record fail, unsure says why.
 func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Change, at model.Instant) (logs []forecast.Log, unsure []advice.Caveat) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
-	defer cancel()
+	ctx, done := r.takeTurn(ctx)
+	defer done()
 	segmentsCtx, cancelSegments := context.WithTimeout(ctx, r.SegmentsTimeout)
 	defer cancelSegments()
 
