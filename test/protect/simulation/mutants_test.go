@@ -22,6 +22,10 @@ type edit = mutant.Edit
 
 var replace = mutant.Replace
 
+// noWait lets a restore ignore the objections that only warn. They are a second check behind those on who is protected.
+var noWait = replace("wait.go", "blocking := t.objections.Blocking()",
+	"blocking := slices.DeleteFunc(t.objections.Blocking(), func(o objection.Objection) bool { return !t.pages(o) })")
+
 var mutants = []missingCheck{
 	{1, "any topic is raised", []edit{
 		replace("readers.go", "if rules.MatchesTopic(topic) {\n\t\tr.rule = rules.RuleFor(group, topic)", "if len(rules.Rules) > 0 {\nr.rule = &rules.Rules[0]"),
@@ -54,9 +58,11 @@ var mutants = []missingCheck{
 	{8, "the message has no end", []edit{replace("report.go", "Until: model.Known(until), ", "")}},
 	{9, "a dry run acts", []edit{replace("controller.go", ":= !c.Policy.DryRun && c.journal", ":= c.journal")}},
 	{9, "a dry run releases", []edit{replace("release.go", "if !c.Policy.DryRun && slices", "if slices")}},
-	{10, "a guess ends an extension", []edit{replace("state.go", "recorded && r.extended() && r.group(group) != nil", "recorded && r.extended() && false")}},
-	{10, "a guess overrules the policy", []edit{replace("state.go", " || rules.NamesLiterally(group, topic)", "")}},
-	{10, "a skip counts as a recovery", []edit{replace("groups.go", "case len(g.SkippedTo) > 0:", "case false:")}},
+	{10, "a guess ends an extension", []edit{replace("state.go", "recorded && r.extended() && r.group(group) != nil", "recorded && r.extended() && false"), noWait}},
+	{10, "a guess overrules the policy", []edit{replace("state.go", " || rules.NamesLiterally(group, topic)", ""), noWait}},
+	{10, "a skip counts as a recovery", []edit{
+		replace("groups.go", "case len(g.SkippedTo) > 0:", "case false:"), replace("../advice/lowering/judge.go", "j.addSkips()", ""), noWait,
+	}},
 }
 
 const (
@@ -71,7 +77,7 @@ var readerMutants = []missingCheck{
 	{5, "the end follows the groups that are left", []edit{
 		replace("groups.go", "observations.hadOffsets = map[string]bool{}", "observations.hadOffsets = map[string]bool{}\nif len(record.Groups) > 0 {\nrecord.End = record.Start + 1\n}"),
 	}},
-	{5, "an expiry between two polls is no doubt", []edit{replace(pairState+"judge.go", "return wasDue || ", "return wasDue && false || ")}},
+	{5, "an expiry between two polls is no doubt", []edit{replace(pairState+"judge.go", "return wasDue || ", "return wasDue && false || "), noWait}},
 	{1, "a deletion counts only for its own topic", []edit{replace(predictorDir+"readers/vanished.go", "deletedGroups[key.Group] = true", "")}},
 	{4, "any earlier value is a late write", []edit{
 		replace("record.go", "i := slices.Index(l.InFlight, s.Value)", "l.InFlight = l.Written\ni := slices.Index(l.InFlight, s.Value)"),
