@@ -60,10 +60,8 @@ func (q *Pair) standsAtPossibleMarkers(log *history.Log) bool {
 		if !sawArrival {
 			lastReadCameBy, _, _ = ends.First()
 		}
-		// The history of the log end is coarse under a long retention. That record had also come when it was committed.
-		if _, committedAt, sawCommit := q.consumer.OffsetChangesAgo(0); sawCommit {
-			lastReadCameBy = min(lastReadCameBy, committedAt)
-		}
+		// The older history of the log end is coarse. That record had also come by the time of its commit.
+		lastReadCameBy = min(lastReadCameBy, q.commitSeenAt().Or(model.Forever))
 		return grewAt.Sub(lastReadCameBy) <= markerDelay+log.Poll()
 	}
 	if q.remainder != nil && q.remainder.NoRecordsBelow < log.End() {
@@ -73,6 +71,12 @@ func (q *Pair) standsAtPossibleMarkers(log *history.Log) bool {
 	_, lastReadBelow := log.Times().Newest(q.offset - 1)
 	areDated := newestAtLeast.IsKnown() && lastReadBelow.IsKnown()
 	return !areDated || newestAtLeast.Or(0).Sub(lastReadBelow.Or(0)) <= markerDelay
+}
+
+// commitSeenAt returns when a poll first showed the present offset. It is unknown until q.consumer has observed that poll.
+func (q *Pair) commitSeenAt() model.Maybe[model.Instant] {
+	offset, at, hasObserved := q.consumer.OffsetChangesAgo(0)
+	return model.MaybeOf(at, hasObserved && offset == q.offset)
 }
 
 // HasLoneRecord reports whether one of the pair's few unread offsets is known to be a record, because it came alone.

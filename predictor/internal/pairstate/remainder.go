@@ -155,7 +155,9 @@ func (q *Pair) detectRemainder(r *Remainder, poll *Poll, moved bool, now model.I
 	// Remainder. After a restart of the exporter it would be unknown when they arrived, and they would be taken for
 	// transaction markers.
 	fewUnexplained := r == nil && unread <= maxMarkers
-	if q.Required() && fewUnexplained && !q.mayBeAtMarkers(poll.Partition) {
+	// q.consumer does not know a new commit yet, so only the arrivals can show whether that is just before markers.
+	hasJustReachedMarkers := !exact && !q.commitSeenAt().IsKnown() && q.canStopBeforeMarkers() && q.standsAtPossibleMarkers(log)
+	if q.Required() && fewUnexplained && !hasJustReachedMarkers && !q.mayBeAtMarkers(poll.Partition) {
 		return recordsBeginAt(q.offset)
 	}
 
