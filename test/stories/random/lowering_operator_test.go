@@ -112,7 +112,8 @@ func (r *loweringRun) follow(refusal string) error {
 	return nil
 }
 
-// sensibleOffersIn leaves out the offers for another team's group, and the start of a group that the operator has retired.
+// sensibleOffersIn leaves out the offers for another team's group, the start of a group that the operator has retired, and the
+// first of two steps once that is done.
 func (r *loweringRun) sensibleOffersIn(refusal string) []offer {
 	offers := offersIn(refusal, append([]string{stuckGroup}, r.groups...))
 	if r.asker == byProtect {
@@ -120,7 +121,9 @@ func (r *loweringRun) sensibleOffersIn(refusal string) []offer {
 	}
 	return slices.DeleteFunc(offers, func(o offer) bool {
 		startsRetiredGroup := o.remedy.name == "start" && r.unneeded[o.group]
-		return o.group == stuckGroup || startsRetiredGroup
+		isStillRequired := slices.Contains(r.overrides[o.group], isRequiredSetting) && strings.Contains(refusal, "also needs required: false")
+		hasDoneFirstHalf := o.remedy.name == "delete" && isStillRequired && slices.Contains(r.followed, o)
+		return o.group == stuckGroup || startsRetiredGroup || hasDoneFirstHalf
 	})
 }
 

@@ -30,7 +30,7 @@ func TestRandomAllClears(t *testing.T) {
 //   - A pull request that deletes nothing sooner exits with 0.
 //   - The flags that a refusal names clear it at once.
 func TestRandomAllClearsOfFiles(t *testing.T) {
-	judgeAllClears(t, quarterOf(500, 4, 197, 380, 397), byFile)
+	judgeAllClears(t, quarterOf(500, 4, 197, 380, 397, 72007, 72158), byFile)
 }
 
 // TestRandomAllClearsOfProtect takes the restore by protect for the all-clear, and the note of protect status for the refusal.
@@ -39,7 +39,7 @@ func TestRandomAllClearsOfFiles(t *testing.T) {
 //   - A covered group that stops again while protect waits loses nothing before its cap or its new max_duration.
 //   - An extension ends even if nobody acts.
 func TestRandomAllClearsOfProtect(t *testing.T) {
-	judgeAllClears(t, quarterOf(200, 2), byProtect)
+	judgeAllClears(t, quarterOf(200, 2, 73082), byProtect)
 }
 
 func judgeAllClears(t *testing.T, chosen seeds, askers ...asker) {

@@ -57,6 +57,13 @@ var missingRules = []missingRule{
 		mutant.Replace(pairStatePackage+"/oldest.go", "next += q.trailingMarkers(log, committed)", "")},
 	{"arrivals are dated coarsely", "TestMaxLag", withConstant(pairStatePackage, "maxArrivals      = 4096", "1")},
 
+	{"a key that a Strimzi resource lacks keeps its value", "TestRandomAllClearsOfFiles SEED=76",
+		mutant.Replace("cli/topicfile/strimzi.go", "defaults[name] = advice.Default", "_ = name")},
+	{"protect does not wait for a dead listener", "TestRandomAllClearsOfProtect SEED=62",
+		mutant.Replace("advice/lowering/effects.go", "objection.Left:              {blocks, doubts, blocks,", "objection.Left: {blocks, doubts, ignored,")},
+	{"the wait of protect uses up max_duration", "TestRandomAllClearsOfProtect SEED=2",
+		mutant.Replace("protect/wait.go", "record.Wait, record.Start = nil, t.in.Now", "record.Wait = nil")},
+
 	{"the time left is too long", "TestRandomSurges SEED=172", withConstant("predictor/internal/losstime", "surgeMargin = 0.02", "0")},
 }
 
