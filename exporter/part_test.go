@@ -54,7 +54,7 @@ func TestEveryOutputNamesItsPart(t *testing.T) {
 		"a reset": {
 			cluster: asSidecar, pair: belowLogStart,
 			want: texts{
-				"/metrics": {"All figures are for the 1 of 3 partitions", "Do that at each sidecar.", "recover 'billing'"},
+				"/metrics": {"All figures are for the 1 of 3 partitions", "do what it says, at each sidecar:", "recover 'billing'"},
 				"/":        {sidecar}, "/group?name=billing": {sidecar}, "/api/v1/losses": {sidecar},
 			},
 			unwanted: texts{"/metrics": {"--reset-offsets"}},
@@ -62,7 +62,7 @@ func TestEveryOutputNamesItsPart(t *testing.T) {
 		"a restore": {
 			cluster: asSidecar, pair: expired,
 			want: texts{
-				"/metrics":            {"Do not start or restart it", "Do that at each sidecar."},
+				"/metrics":            {"Do not start or restart it", "do what it says, at each sidecar:"},
 				"/group?name=billing": {"orders,0,60", "Each other sidecar has the plan"},
 				"/api/v1/forecasts":   {sidecar, "Do that at each sidecar."},
 			},

@@ -110,7 +110,7 @@ func TestAMissingInputEndsNoPage(t *testing.T) {
 				for range 3 {
 					pause()
 					c.after(hour)
-					if v := c.last[len(c.last)-1]; v.Severity != critical || v.Deadline != first.Deadline || wording.Of(v.Decision).Text != wording.Of(first.Decision).Text {
+					if v := c.last[len(c.last)-1]; v.Severity != critical || v.Deadline != first.Deadline || wording.ToSave(v.Decision) != wording.ToSave(first.Decision) {
 						c.t.Fatalf("%+v became %+v", first, v)
 					}
 				}
@@ -236,9 +236,9 @@ func TestASkipAfterALossIsANewAlert(t *testing.T) {
 func TestASlowGroupKeepsItsCauseBelowTheLogStart(t *testing.T) {
 	c := newCluster(t)
 	f := c.lag(c.in(minute))
-	before := c.expect(0, critical)
+	c.expect(0, critical)
 	f.State, f.Losses.Last, f.Pace.RecentRead = model.Known(forecast.Lost), c.in(0), model.Maybe[float64]{}
-	if v := c.expect(minute, critical); v.Risk != verdict.Losing || !strings.HasSuffix(wording.Of(v.Decision).Why, wording.Of(before.Decision).Why) {
+	if v := c.expect(minute, critical); v.Risk != verdict.Losing || !strings.HasSuffix(wording.Of(v.Decision).Why, "reads 10 of the 50 records written each second.") {
 		t.Errorf("%+v", wording.Of(v.Decision))
 	}
 }

@@ -84,8 +84,7 @@ func (e *evaluation) completeGroup(verdicts []Verdict, kinds plan.StepKinds, une
 		if d.Alert == NotConsumed && unexpected {
 			steps.InGroup.Add(plan.NoCommitYet, e.planner.UsesEarliest(v.Group, v.Topic))
 		}
-		leavesRaiseToPlan := steps.ForVisitor && steps.Raise != nil
-		if steps.InGroup.Any() || leavesRaiseToPlan || steps.Offsets == Rewind {
+		if mayLeadToPlan := d.Alert != NotConsumed || steps.InGroup.Any(); mayLeadToPlan {
 			steps.Group, steps.InGroup.OnSidecars = v.Group, e.in.Part.LeadersOf.IsKnown()
 		}
 	}

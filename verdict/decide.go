@@ -153,6 +153,7 @@ func describe(r *risks, lead *condition, next state) Alert {
 		Threat:   threatOf(r, lead),
 		Plan:     planFor(r, lead, next),
 	}
+	decision.Severity, decision.IsDue = next.Severity, isDue(deadline, r.now)
 	decision.Threat.Expiry.Unread = next.Unread
 	decision.AtMost = decision.HasDeadline && r.mayLoseSooner()
 	if r.in.Part.LeadersOf.IsKnown() {
@@ -162,4 +163,9 @@ func describe(r *risks, lead *condition, next state) Alert {
 		Name: lead.id.name, Status: lead.id.status, Reason: lead.id.reason,
 		Deadline: deadline, Decision: decision, state: next,
 	}
+}
+
+// isDue reports whether a deadline has come, or is unknown.
+func isDue(deadline model.Maybe[model.Instant], now model.Instant) bool {
+	return deadline.Or(now) <= now
 }

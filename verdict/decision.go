@@ -14,6 +14,10 @@ type Decision struct {
 	// HasDeadline is set if the alert's deadline is a time. That time is no part of the message, because it keeps changing.
 	HasDeadline bool
 	AtMost      bool // AtMost is as in Verdict, but is set only with HasDeadline.
+	// IsDue is set if the alert's deadline has come, or is unknown.
+	IsDue bool
+	// Severity is that of the alert, or empty without one.
+	Severity Severity
 
 	Evidence Evidence // Evidence has the figures for Cause.
 	Threat   Threat   // Threat has the figures for Risk.

@@ -46,14 +46,17 @@ func TestTheOriginalRetentionDecidesTheSeverityDuringAnExtension(t *testing.T) {
 			if v.Severity != test.want || v.Deadline != c.in(max(test.left, test.protected)) {
 				t.Errorf("the severity is %q and the deadline %v: %+v", v.Severity, v.Deadline, v)
 			}
-			message := wording.Message(v.Decision, shell.NoLogin)
+			message, text := wording.Message(v.Decision, shell.NoLogin), wording.Of(v.Decision)
 			for _, want := range []string{"would be deleted by the original retention.ms (7d)", "protected until " + wording.Timestamp(c.now.Add(test.protected))} {
-				if !strings.Contains(message, want) {
-					t.Errorf("%q lacks %q", message, want)
+				if !strings.Contains(text.What, want) {
+					t.Errorf("%q lacks %q", text.What, want)
 				}
 			}
-			if (wording.Of(v.Decision).Command != "") != test.command || strings.Contains(message, "protect will leave the topic alone") != test.command {
-				t.Errorf("the command is %q", wording.Of(v.Decision).Command)
+			if (text.Command != "") != test.command || strings.Contains(text.Advice, "protect will leave the topic alone") != test.command {
+				t.Errorf("the command is %q", text.Command)
+			}
+			if !strings.Contains(message, "protected until") || strings.Contains(message, " recover ") != strings.Contains(message, "leave the topic alone") {
+				t.Errorf("the message is %q", message)
 			}
 		})
 	}

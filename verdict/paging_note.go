@@ -11,15 +11,16 @@ import (
 	"kafka-retention-exporter/predictor/logs"
 )
 
-// notePaging sets Decision.Paging of each raised alert. It runs once the severities are final, because an alert that keeps
-// its decision for lack of an input can still become a page.
+// notePaging sets Paging, Severity and IsDue in the decision of each raised alert. It runs once the severities are final, because
+// an alert that keeps its decision for lack of an input can still become a page.
 func (l *lifecycle) notePaging() {
 	for i := range l.raised {
 		a := &l.raised[i]
 		a.state.Visitor = l.pager.holdsForVisitor()
-		if paging := l.pagingOf(a); paging != a.Decision.Paging {
-			changed := *a.Decision // A published verdict may point to the original.
-			changed.Paging = paging
+		paging, due := l.pagingOf(a), isDue(a.Deadline, l.now)
+		if d := a.Decision; paging != d.Paging || a.Severity != d.Severity || due != d.IsDue {
+			changed := *d // A published verdict may point to the original.
+			changed.Paging, changed.Severity, changed.IsDue = paging, a.Severity, due
 			a.Decision = &changed
 		}
 	}

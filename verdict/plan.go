@@ -20,7 +20,7 @@ type Plan struct {
 	Offsets OffsetsStep
 	// InGroup has the kinds of step in the group's plan that the message lacks.
 	InGroup plan.StepKinds
-	// Group is the name of the group. It is set only for Rewind and the raise of a visitor, and if InGroup has a step.
+	// Group is the name of the group. It is set only if the message may lead to the group's plan.
 	Group string
 	// Standing is set for DeleteOffsets.
 	Standing *Standing
@@ -78,6 +78,8 @@ func planFor(r *risks, lead *condition, a state) Plan {
 	p := alertPlanner{r.situation, r, lead, a}
 	steps := Plan{Retirement: p.retirement(), ForVisitor: p.pager.holdsForVisitor()}
 	switch {
+	case lead.risk == Unknown && lead.pair != nil && lead.pair.Position.BeforeOvershoot.IsKnown():
+		steps.Group, steps.InGroup.OnSidecars = r.Group, r.in.Part.LeadersOf.IsKnown()
 	case lead.risk == Unknown, lead.risk == Failover: // Neither a raise nor a reset helps against these.
 	case lead.id.name == NotConsumed:
 		p.planForUnconsumed(&steps)

@@ -574,7 +574,7 @@ func TestARestoredAlertShowsNoStoredReset(t *testing.T) {
 		record, _ := json.Marshal(map[string]any{"g": "billing", "t": "orders", "as": []any{alert}})
 		d := new(verdict.Judge).Restore([]json.RawMessage{record})[0].Alerts[0].Decision
 		message := wording.Message(d, shell.NoLogin)
-		if wording.Of(d).Command != want || strings.Contains(message, "--execute") || !strings.Contains(message, "status page before you start") {
+		if wording.Of(d).Command != want || strings.Contains(message, "--execute") || !strings.Contains(message, verdict.WaitForStatusPage) {
 			t.Errorf("%s\nis restored as\n%s", command, message)
 		}
 	}

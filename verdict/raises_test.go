@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
@@ -94,7 +93,7 @@ func TestAnEarlierLimitIsSuggestedOnlyIfItIsFiniteAndFits(t *testing.T) {
 		c.report.At = c.now
 		lowered := map[string][]plan.Lowering{"orders": {{Key: topicconfig.RetentionBytes, From: int64(test.earlier), At: c.now}}}
 		d := c.judge.Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: c.report.Pack(), Changes: plan.Changes{Lowered: lowered}})[0].Decision
-		message := wording.Message(d, shell.NoLogin)
+		message := wording.Of(d).Notes
 		if d.SuggestedLimits().Size != test.want || strings.Contains(message, "more disk") != (test.want > 0) {
 			t.Errorf("%s: %s", name, message)
 		}

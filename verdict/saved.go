@@ -27,11 +27,13 @@ type savedAlert struct {
 	Deadline *model.Instant `json:"d,omitempty"`
 	// Text has the Why, What, Advice and Command of the message. The restored alert shows them until a report
 	// updates it.
-	Text       [4]string          `json:"x"`
-	Notes      string             `json:"xn,omitempty"`
-	Strimzi    string             `json:"xs,omitempty"`
-	Raise      topicconfig.Limits `json:"xr,omitzero"`
-	RaiseWords string             `json:"xw,omitempty"`
+	Text         [4]string          `json:"x"`
+	Notes        string             `json:"xn,omitempty"`
+	Strimzi      string             `json:"xs,omitempty"`
+	Raise        topicconfig.Limits `json:"xr,omitzero"`
+	RaiseWords   string             `json:"xw,omitempty"`
+	Notification string             `json:"xm,omitempty"`
+	Recover      string             `json:"xc,omitempty"`
 }
 
 // Text is the message of an alert in words, as the state file has it. The package wording writes it.
@@ -51,6 +53,14 @@ type Text struct {
 	// RaiseWords is the phrase in Advice or Notes that states the suggested retention and the extra disk space that it
 	// needs. It is empty if no higher retention is suggested.
 	RaiseWords string
+	// Notification is what follows the headline in the message of the alert, and Recover the command that ends it, if any.
+	// Older state files have neither.
+	Notification, Recover string
+}
+
+// HasProhibition reports whether a text says not to start or restart the group.
+func (t *Text) HasProhibition() bool {
+	return strings.Contains(t.Advice, "not start or restart") || strings.Contains(t.Advice, "Do not restart")
 }
 
 // Save returns the records of the state file for the verdicts. It leaves out NotConsumed alerts, which are about groups
@@ -80,6 +90,7 @@ func (a *Alert) toSaved(t Text) savedAlert {
 		state: a.state, Name: a.Name, Reason: a.Reason,
 		Text:  [4]string{t.Why, t.What, t.Advice, t.Command},
 		Notes: t.Notes, Strimzi: t.Strimzi, Raise: t.Raise, RaiseWords: t.RaiseWords,
+		Notification: t.Notification, Recover: t.Recover,
 	}
 	if at, known := a.Deadline.Get(); known {
 		saved.Deadline = &at
@@ -118,9 +129,11 @@ func (saved *savedAlert) toAlert() Alert {
 	text := &Text{
 		Why: saved.Text[0], What: saved.Text[1], Advice: saved.Text[2], Command: saved.Text[3],
 		Notes: saved.Notes, Strimzi: saved.Strimzi, Raise: saved.Raise, RaiseWords: saved.RaiseWords,
+		Notification: saved.Notification, Recover: saved.Recover,
 	}
 	text.dropOffsetCommands()
 	decision := &Decision{Alert: saved.Name, Risk: saved.Risk, Cause: saved.Cause, Saved: text}
+	decision.AtMost = strings.Contains(text.Why, "has at most that")
 	a := Alert{Name: saved.Name, Reason: saved.Reason, Decision: decision, state: saved.state}
 	a.state.Restored = true
 	if saved.Deadline != nil {
@@ -130,8 +143,8 @@ func (saved *savedAlert) toAlert() Alert {
 	return a
 }
 
-// referralForOffsets stands in for the commands that dropOffsetCommands drops.
-const referralForOffsets = "Follow the steps on its status page before you start or restart its consumers."
+// WaitForStatusPage is the prohibition of a text that has no command to end it.
+const WaitForStatusPage = "Do not start or restart it until its status page says so."
 
 // dropOffsetCommands removes the commands that move or save offsets, which older state files have. Their offsets may be wrong by
 // now. Only a raise stays.
@@ -142,7 +155,7 @@ func (t *Text) dropOffsetCommands() {
 	}
 	first, _, _ := strings.Cut(t.Command, "\n")
 	first, _, _ = strings.Cut(first, " && ")
-	t.Advice, t.Command, t.Notes = referralForOffsets, "", ""
+	t.Advice, t.Command, t.Notes = WaitForStatusPage, "", ""
 	t.Strimzi, _, _ = strings.Cut(t.Strimzi, " && ")
 	if strings.HasPrefix(first, topicconfig.AlterTopic.String()) {
 		t.Command, t.Notes = strings.Clone(first), "Raise the retention, unless it is already higher."

@@ -3,7 +3,6 @@ package verdict
 // This file makes the decision of an alert about a whole group from the alerts of its topics.
 
 import (
-	"cmp"
 	"slices"
 
 	"kafka-retention-exporter/model"
@@ -152,6 +151,7 @@ func (f *incidentFolder) describeGroup(a *Alert, members topicAlerts, totals *in
 	several.IsRestored, d.Saved = d.Saved != nil, nil
 	d.Alert, d.Several, d.Address, d.Part = a.Name, several, f.address, model.Part{}
 	d.HasDeadline = a.Deadline.Or(model.Forever) != model.Forever
+	d.Severity, d.IsDue = a.Severity, isDue(a.Deadline, f.now)
 	d.Plan = planOfGroup(lead, covered)
 	d.Plan.InGroup.OnSidecars = several.OnSidecar
 	d.Threat.Lost = totals.lostRecords(covered)
@@ -232,6 +232,9 @@ func planOfGroup(lead topicAlert, covered topicAlerts) Plan {
 		if other.InGroup.Waits && !kinds.Waits {
 			kinds.Waits, kinds.OnlyForLeft = true, other.InGroup.OnlyForLeft
 		}
+		if saved := m.Decision.Saved; saved != nil && saved.HasProhibition() {
+			kinds.Waits, kinds.OnlyForLeft = true, false
+		}
 		if other.InGroup.Moves && !kinds.Moves {
 			kinds.Moves, kinds.OnlyBelowLogStart = true, other.InGroup.OnlyBelowLogStart
 		}
@@ -239,8 +242,6 @@ func planOfGroup(lead topicAlert, covered topicAlerts) Plan {
 		plan.Retirement = min(plan.Retirement, other.Retirement)
 	}
 	plan.ProtectRaises = plan.ProtectRaises && !kinds.OtherRaises
-	if kinds.Any() {
-		plan.Group = cmp.Or(plan.Group, lead.verdict.Group)
-	}
+	plan.Group = lead.verdict.Group
 	return plan
 }

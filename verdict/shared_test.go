@@ -45,11 +45,12 @@ func TestAVerdictIsTheSameAloneAndAmongSimilarGroups(t *testing.T) {
 
 func TestEqualGroupsStoreTheirDecisionAndAlertsOnce(t *testing.T) {
 	c := newCluster(t)
-	twin := *c.lag(c.in(hour))
+	c.hide(forecast.Stale)
+	twin := *c.pair()
 	twin.Key.Group = "shipping"
 	c.snapshot.Groups["shipping"] = c.snapshot.Groups["billing"]
 	c.report.Pairs = []forecast.Pair{*c.pair(), twin}
-	c.expect(0, critical)
+	c.after(0)
 	if a, b := c.last[0], c.last[1]; a.Decision != b.Decision || &a.Alerts[0] != &b.Alerts[0] {
 		t.Errorf("%+v and %+v are stored apart", a, b)
 	}

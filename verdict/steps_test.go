@@ -10,10 +10,10 @@ import (
 	"kafka-retention-exporter/verdict/wording"
 )
 
-func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
+func TestTheStepsOfAnAlertAreInOrderAndSurviveARestart(t *testing.T) {
 	const (
 		raise    = `1\. Raise the retention to 21 days, unless it is already higher\.\nkafka-configs\.sh .* --add-config 'retention.ms=1814400000'`
-		rewind   = `2\. Follow the plan .*\nkafka-retention-exporter recover 'billing' --rewind --kafka.brokers="\$BOOTSTRAP"`
+		rewind   = `2\. Unless auto.offset.reset is earliest, .*\nkafka-retention-exporter recover 'billing' --rewind --kafka.brokers="\$BOOTSTRAP"`
 		backfill = `\. Backfill the deleted offsets, which its status page lists\.`
 	)
 	for name, test := range map[string]struct {
@@ -37,7 +37,7 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 			func(c *cluster) { c.stop(4 * hour).Expiry.At = c.in(3 * hour) },
 			[]string{
 				raise,
-				`2\. If the deadline has passed, use the steps on its status page\. Otherwise, start its consumers\. If it is retired, .*`,
+				`2\. Start its consumers before the deadline\. After the deadline, follow its status page first\. If it is retired, .*`,
 			},
 		},
 	} {
@@ -45,16 +45,16 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 			c := newCluster(t)
 			test.arrange(c)
 			v := c.after(0)
-			message := wording.Message(v.Decision, shell.NoLogin)
+			message := wording.Of(v.Decision).Steps.MessageSuffix(shell.NoLogin)
 			want := `^.*\n` + strings.Join(test.steps, `\n`) + `$`
 			if !regexp.MustCompile(want).MatchString(message) || strings.Contains(message, "&&") {
 				t.Errorf("got  %s\nwant %s", message, want)
 			}
 			restored := new(verdict.Judge).Restore(verdict.Save(c.last, wording.ToSave))
-			got, want := wording.Message(restored[0].Alerts[0].Decision, shell.NoLogin), wording.Message(v.Alerts[0].Decision, shell.NoLogin)
-			if isShortened := !strings.Contains(want, wording.Of(v.Alerts[0].Decision).What); isShortened {
-				got, want = got[strings.Index(got, "\n")+1:], want[strings.Index(want, "\n")+1:] // Only the steps must be the same.
+			whole := func(d *verdict.Decision) string {
+				return wording.Message(d, shell.NeedsLogin) + wording.Of(d).Steps.MessageSuffix(shell.NeedsLogin)
 			}
+			got, want := whole(restored[0].Alerts[0].Decision), whole(v.Alerts[0].Decision)
 			if got != want {
 				t.Errorf("the state file turns the message\n%s\ninto\n%s", want, got)
 			}

@@ -142,7 +142,7 @@ func threatOf(r *risks, c *condition) Threat {
 	}
 	isMatterOfRetention := c.risk != OffsetsExpire && c.risk != Tombstones && c.risk != Late && c.id.name != NotConsumed
 	if isMatterOfRetention {
-		t.Lowered = r.in.Changes.Lowered[r.Topic]
+		t.Lowered = r.lowerings()
 	}
 	switch c.risk {
 	case Retention, RetentionUsed, Losing:
@@ -340,4 +340,13 @@ func skippedBeforeDeletion(previous []Alert) (skipped int64) {
 		}
 	}
 	return skipped
+}
+
+// lowerings returns the limits of the topic that were lowered lately, with their present values.
+func (s *situation) lowerings() []plan.Lowering {
+	lowered := slices.Clone(s.in.Changes.Lowered[s.Topic])
+	for i, l := range lowered {
+		lowered[i].To = topicconfig.ShortestOf(s.snapshot.Topics[s.Topic]).Get(l.Key)
+	}
+	return lowered
 }

@@ -52,11 +52,11 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a slow group": {
 			arrange: func(c *cluster) { c.lag(c.in(hour)) }, want: "critical retention slow 1h0m LossPredicted",
-			says: []string{"Its backlog is on partition 0. There it reads 10 of the 50 records written each second."},
+			says: []string{"Its backlog is on partition 0, where it reads 10 of the 50 records written each second, and retention.ms is 7d."},
 		},
 		"a fast group with a backlog": {
 			arrange: func(c *cluster) { c.lag(c.in(hour)).Pace.RecentRead = model.Known(1234.0) }, want: "critical retention slow 1h0m LossPredicted",
-			says: []string{"There it reads 1,200 records each second, and is catching up"},
+			says: []string{"where it reads 1,200 records each second, and is catching up"},
 		},
 		"a stalled group": {
 			arrange: func(c *cluster) {
@@ -83,12 +83,12 @@ func TestVerdicts(t *testing.T) {
 		},
 		"offsets expire before the records": {
 			arrange: func(c *cluster) { c.stop(2 * day).Expiry.At = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
-			says: []string{"whatever the topic's retention", "start its consumers."},
+			says: []string{"whatever the retention", "Start its consumers before the deadline."},
 		},
 		"offsets expire just before the records": {
 			arrange: func(c *cluster) { c.stop(4 * hour).Expiry.At = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
 			pageSays: "also be deleted soon by retention.ms",
-			says:     []string{"start its consumers.", "'retention.ms=1814400000'\n2. "},
+			says:     []string{"Start its consumers before the deadline.", "'retention.ms=1814400000'\n2. "},
 		},
 		"an operator rewound the stopped group": {
 			arrange: func(c *cluster) {
@@ -166,11 +166,11 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a reset to latest": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 707, 5*minute) }, want: "critical skipped_records reset 5m RecordsLost LossPredicted",
-			says: []string{"About 710 offsets were deleted", "past about 65,000 records", "retention.ms=1814400000'\n2. ", "recover 'billing' --rewind"},
+			says: []string{"has deleted about 710 offsets", "past about 65,000 records", "retention.ms=1814400000'\n2. ", "recover 'billing' --rewind"},
 		},
 		"a jump after an expiry": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 0, 3*day).Expired = true }, want: "critical skipped_records reset 72h0m RecordsLost LossPredicted",
-			says: []string{"had reached their expiry. It jumped to the log end, past about 65,000 records", "Otherwise, do not start or restart it", "--rewind"},
+			says: []string{"After its offsets expired, it jumped past about 65,000 records", "Do not restart it", "--rewind"},
 		},
 		"a rewound group": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 707, 5*minute).Rewound = true }, want: "critical lost never RecordsLost",
@@ -184,7 +184,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a losing group's offsets expire first": {
 			arrange: func(c *cluster) { f := c.fallBehind(2 * day); f.Losses.Last, f.Expiry.At = c.in(-hour), c.in(hour) },
-			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"were deleted before it read them", "Its committed offsets will expire", "Do not start or restart it", "recover 'billing'"},
+			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"has deleted records that it had not read", "Kafka will forget its offsets", "Do not start or restart it", "recover 'billing'"},
 		},
 		"a distant expiry does not replace an unknown deletion": {
 			arrange: func(c *cluster) {
@@ -248,8 +248,9 @@ func TestVerdicts(t *testing.T) {
 				t.Errorf("the status page lacks %q: %s", test.pageSays, what)
 			}
 			for _, part := range test.says {
-				if !strings.Contains(wording.Message(v.Decision, shell.NoLogin), part) {
-					t.Errorf("the message lacks %q: %s", part, wording.Message(v.Decision, shell.NoLogin))
+				text := wording.Of(v.Decision)
+				if said := wording.Message(v.Decision, shell.NoLogin) + text.What + text.Steps.MessageSuffix(shell.NoLogin); !strings.Contains(said, part) {
+					t.Errorf("the message and its steps lack %q: %s", part, said)
 				}
 			}
 		})

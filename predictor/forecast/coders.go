@@ -52,7 +52,7 @@ func (p *Pace) code(c *rows.Coder) {
 	if c.Omits(*p == Pace{Rate: p.Rate}) {
 		return
 	}
-	c.Flags(&p.Unmoved, &p.StoodStillAtRisk, &p.Backdated, &p.Replaying, &p.CommitsElsewhere)
+	c.Flags(&p.Unmoved, &p.StoodStillAtRisk, &p.Backdated, &p.Replaying, &p.CommitsElsewhere, &p.StillCommits)
 	c.Floats(&p.RecentRead, &p.RecentWritten)
 	rows.Maybe(c, &p.RunPeriod)
 	rows.Maybe(c, &p.RecoveredFrom)

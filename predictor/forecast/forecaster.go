@@ -274,7 +274,7 @@ func (fc *forecaster) addTopicFields(e *readers.Entry, f *Pair) {
 	f.Standing.SeenReading = e.SeenReading
 	f.Position.LooksUnused = e.Pair != nil && e.Pair.LooksUnused()
 	f.Standing.UsedFor = fc.index.UsedFor[e.Group]
-	f.Standing.NeverJoined, f.Pace.CommitsElsewhere = e.NeverJoined, e.CommitsElsewhere
+	f.Standing.NeverJoined, f.Pace.StillCommits, f.Pace.CommitsElsewhere = e.NeverJoined, e.StillCommits, e.CommitsElsewhere
 	f.Position.ResetUnproven = e.NeverJoined && e.Pair != nil && e.Pair.ResetUnproven()
 	compacted := f.Log.DeleteRetention.IsKnown()
 	if e.SeenReading && compacted {

@@ -164,6 +164,8 @@ type Pace struct {
 	Replaying bool
 	// CommitsElsewhere is set if a group that never joins has gone on committing on another partition of the topic, so that it runs.
 	CommitsElsewhere bool
+	// StillCommits is set if a group that never joins has lately committed on any partition of the topic.
+	StillCommits bool
 }
 
 // Loss is when retention first deletes an unread record of a group that goes on reading as it does.

@@ -129,6 +129,7 @@ func (rs *Set) setNeverJoined(entries []Entry) {
 	runs := rs.snapshot.At.Sub(latest).Duration() < threshold.FirstCommitWait
 	for i := range entries {
 		e := &entries[i]
+		e.StillCommits = runs
 		e.CommitsElsewhere = runs && e.Pair != nil && latest.Sub(e.Pair.LastCommit().MadeBefore()) > reset.MaxCommitInterval
 		if neverJoined && !e.HasOffset() {
 			rs.setPassedOver(e, latest)

@@ -59,7 +59,7 @@ type Entry struct {
 	MustCommit bool
 	Required   bool // Required is set if the group must read the topic.
 	// Package forecast describes these in the fields of the same names.
-	SeenReading, Unsubscribed, NeverJoined, CommitsElsewhere, DeletionLooksLikeExpiry, MayBeAssigned bool
+	SeenReading, Unsubscribed, NeverJoined, StillCommits, CommitsElsewhere, DeletionLooksLikeExpiry, MayBeAssigned bool
 }
 
 // Expiry is when the offset of an entry expires.

@@ -36,6 +36,8 @@ type Recovery struct {
 	Type string `json:"type"`
 	// HasMembers is true if the group has members.
 	HasMembers bool `json:"has_members"`
+	// IsMoving is true if the group has no members, but its advancing offsets show that its consumers run.
+	IsMoving bool `json:"offsets_move,omitempty"`
 	// NeverJoined is true if the group only stores commits. A process that still runs then ignores new offsets, and must be restarted.
 	NeverJoined bool `json:"never_joined"`
 	// SeemsAbandoned is true if the group seems abandoned. The plan is then that for its return.
@@ -233,7 +235,8 @@ func NewRecovery(p *verdict.GroupPlan, s *model.Snapshot, interval model.Millis,
 	return Recovery{
 		ClusterID: s.ClusterID, PollStarted: at(s.Started), Polled: at(p.At), Now: at(now),
 		PollInterval: interval.Duration().Seconds(), Stale: p.HasGap(plan.StalePoll), NeedsLogin: shell.Login(s.Secured),
-		Group: p.Group, Type: p.Kind.String(), HasMembers: p.HasMembers, NeverJoined: p.NeverJoined, SeemsAbandoned: p.SeemsAbandoned,
+		Group: p.Group, Type: p.Kind.String(), HasMembers: p.HasMembers, IsMoving: p.IsMoving,
+		NeverJoined: p.NeverJoined, SeemsAbandoned: p.SeemsAbandoned,
 		Raises: convert(p.Raises, newRecoveryRaise), LeftToProtect: p.LeftToProtect, UnderProtect: p.UnderProtect, NoRoom: p.NoRoom,
 		Offsets: convert(p.Offsets, newRecoveryOffset), ByHand: convert(p.ByHand, newRecoveryOffset), WarnsOfExpiry: p.WarnsOfExpiry,
 		Causes:       convert(p.Causes, newRecoveryCause),
@@ -249,7 +252,7 @@ func NewRecovery(p *verdict.GroupPlan, s *model.Snapshot, interval model.Millis,
 func (r *Recovery) Plan() verdict.GroupPlan {
 	return verdict.GroupPlan{
 		Group: r.Group, Kind: groupKindNamed(r.Type), At: r.Polled.Or(0),
-		HasMembers: r.HasMembers, NeverJoined: r.NeverJoined, SeemsAbandoned: r.SeemsAbandoned,
+		HasMembers: r.HasMembers, IsMoving: r.IsMoving, NeverJoined: r.NeverJoined, SeemsAbandoned: r.SeemsAbandoned,
 		Raises: convert(r.Raises, RecoveryRaise.planned), LeftToProtect: r.LeftToProtect, UnderProtect: r.UnderProtect, NoRoom: r.NoRoom,
 		Offsets: convert(r.Offsets, RecoveryOffset.planned), ByHand: convert(r.ByHand, RecoveryOffset.planned), WarnsOfExpiry: r.WarnsOfExpiry,
 		Causes: convert(r.Causes, func(c RecoveryCause) verdict.PlannedCause {

@@ -98,7 +98,7 @@ func requireSkipFromDeletedOffset(t *testing.T, text string, wantsAlert bool) {
 	hasSkip := func(v verdict.Verdict) bool {
 		return slices.ContainsFunc(v.Alerts, func(a verdict.Alert) bool { return a.Reason == "skipped" })
 	}
-	if wantsAlert && (!slices.ContainsFunc(last.Verdicts, hasSkip) || strings.Contains(transcript, "moved past the gap")) {
+	if wantsAlert && (!slices.ContainsFunc(last.Verdicts, hasSkip) || strings.Contains(transcript, "moved past the gap") || strings.Contains(transcript, "now reads on")) {
 		t.Errorf("want an alert about the skip, and no word that the gap has ended:\n%s", transcript)
 	}
 }

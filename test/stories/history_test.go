@@ -100,7 +100,7 @@ func TestTheLogHasOneIncidentForAGroupOnManyTopics(t *testing.T) {
 	for _, consumer := range s.Consumers {
 		missed += consumer.Missed
 	}
-	if !strings.Contains(lastPage, " "+human.Int(missed)+" offsets were deleted") {
+	if !strings.Contains(lastPage, "has deleted "+human.Int(missed)+" offsets") {
 		t.Errorf("the group has missed %d records, but its last page is %s", missed, lastPage)
 	}
 }

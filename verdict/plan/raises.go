@@ -36,9 +36,9 @@ type Raise struct {
 
 // Lowering says that a retention limit of a topic was lowered from some value, and when a poll first showed that.
 type Lowering struct {
-	Key  topicconfig.Key
-	From int64
-	At   model.Instant
+	Key      topicconfig.Key
+	From, To int64 // To is set only in the decision of an alert.
+	At       model.Instant
 }
 
 // demand is what the plans of all groups ask of one topic.

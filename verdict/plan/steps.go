@@ -18,7 +18,9 @@ type StepKinds struct {
 	OnlyBelowLogStart bool
 	// Rewinds is set if a commit can lead the group back to records that it may have skipped.
 	Rewinds bool
-	// OnSidecars is set beside any other kind if each sidecar has only its own part of the plan.
+	// IsMoving is set if the group's offsets advance, and no consumer seems to have stopped.
+	IsMoving bool
+	// OnSidecars is set if each sidecar has only its own part of the plan.
 	OnSidecars bool
 }
 

@@ -25,6 +25,9 @@ type survey struct {
 	// setsFirstOffset is set if offsets has a partition with NothingUnread. No message asks for that commit.
 	setsFirstOffset       bool
 	neverJoined, isBehind bool
+	// advances is set if the group reads some partition, and hasStopped if the consumer of one seems to have stopped,
+	// or has not run since a reset.
+	advances, hasStopped bool
 }
 
 // topicSurvey is the part of a survey for one topic.
@@ -88,6 +91,7 @@ func (p *Planner) survey(s *survey, group string, readers []Reader) {
 		}
 	}
 	p.addUnseenSkips(s, group, readers)
+	s.kinds.IsMoving = s.advances && !s.hasStopped
 }
 
 // noteWaits adds to the kinds of step whether the answer about the start is to wait for one of a topic's offsets.
@@ -168,6 +172,8 @@ func findReader(readers []Reader, topic string) (int, bool) {
 func (p *Planner) surveyPair(s *survey, t *topicSurvey, f unread.Resumption) {
 	s.neverJoined = s.neverJoined || f.Standing.NeverJoined
 	s.isBehind = s.isBehind || f.Reason == unread.InUse && !f.KeepsUp()
+	s.advances = s.advances || p.advances(f.Pair)
+	s.hasStopped = s.hasStopped || f.Position.ResetUnproven || f.HasStopped(p.now) && !f.Pace.CommitsElsewhere
 	t.isUnreadable = t.isUnreadable || p.restsOnFailedRead(f.Pair)
 	isBeyondEnd := f.Quality.Reason == model.Known(forecast.BeyondEnd)
 	t.isBeyondEnd = t.isBeyondEnd || isBeyondEnd
@@ -353,4 +359,13 @@ func startMaySkipUnconsumed(f unread.Resumption) bool {
 	getsPartition := canReset(f.Pair) && !f.Standing.NeverJoined
 	hasUnread := f.Unconsumed.Offsets.Or(0) > 0 && (f.Unconsumed.SeenArriving || f.Unconsumed.Deadline != forecast.Never())
 	return f.Reason == unread.Uncommitted && getsPartition && hasUnread
+}
+
+// advances reports whether a consumer reads the partition of f.
+func (p *Planner) advances(f *forecast.Pair) bool {
+	if f.Standing.NeverJoined {
+		return f.Pace.StillCommits
+	}
+	keepsUp := f.State == model.Known(forecast.CaughtUp) && p.snapshot.Groups[f.Key.Group].HasMembers()
+	return keepsUp || f.State == model.Known(forecast.Progressing)
 }

@@ -1,6 +1,9 @@
 package wording
 
+// This file has the cautions of every output, and the steps that the status page, check and the API list after them.
+
 import (
+	"cmp"
 	"slices"
 
 	"kafka-retention-exporter/internal/human"
@@ -8,55 +11,116 @@ import (
 	"kafka-retention-exporter/verdict/plan"
 )
 
-// advise sets the advice and the steps from the plan of a decision. They stand in the order of doing them: whether anything
-// is needed, the raise that buys time, the group's plan, what removes the cause, and the backfill. What may be done instead
-// comes last.
-func (m *draft) advise(d *verdict.Decision) {
-	plan := &d.Plan
-	if plan.ProtectRaises {
-		m.advice = append(m.advice, sentence{essential, "protect will raise the retention to buy time."})
+// cautionsText returns what keeps the action of a decision safe. advisesRaise is set if a raise follows it.
+func cautionsText(d *verdict.Decision, advisesRaise bool) string {
+	var ofProtect, ofSpark string
+	switch holds := d.Plan.HeldTopic != "" || d.Several != nil && d.Several.HoldsExtension; {
+	case d.Plan.ProtectRaises:
+		ofProtect = "protect will raise the retention to buy time."
+	case holds:
+		ofProtect = "protect keeps the retention raised until a rewind or a release."
+	case advisesRaise && d.Threat.Extended:
+		ofProtect = "After a raise by hand, protect will leave the topic alone."
 	}
-	if undone := undoneInMessage(messageRaise(plan)); undone != "" {
-		m.advice = append(m.advice, sentence{caution, undone})
+	if d.Evidence.SparkFails && d.Risk != verdict.Skipped {
+		ofSpark = sparkNote
 	}
-	m.instead = sentence{loss, sentences(weeklyJobAdvice(plan), retirementAdvice(plan.Retirement))}
-	if successor := d.Evidence.Successor; successor != "" {
-		m.advice = append(m.advice, sentence{essential, successorAdvice(successor)})
-		m.instead = sentence{}
-	}
-	m.adviseOnGroup(d)
-	switch mustWait := plan.InGroup.Waits && !plan.InGroup.OnlyForLeft && d.Risk != verdict.Skipped; {
-	case mustWait && d.Several != nil:
-		m.prohibition = sentence{essential, "Do " + m.notBeforePlan()}
-	case mustWait:
-		m.advice = append(m.advice, sentence{essential, "Do " + m.notBeforePlan()})
-	}
-	if needsRecover(plan) {
-		m.commands = append(m.commands, m.recoverStep(d))
-	}
-	if hasDeletedRecords(d) {
-		m.afterwards = append(m.afterwards, Note{m.refer.backfill, ToLosses})
-	}
-	m.afterwards = slices.DeleteFunc(m.afterwards, func(step Note) bool { return step.Text == "" })
-
-	raise, hasCommands := messageRaise(plan), len(m.commands) > 0
-	switch isOnlyStep := !hasCommands && len(m.afterwards) == 0 && m.instead.text == ""; {
-	case raise != nil && isOnlyStep:
-		m.advice = append(m.advice, sentence{essential, raiseNote(d) + ":"})
-		m.raise = Step{Command: raise.Change.Shell()}
-	case raise != nil:
-		m.raise = Step{Command: raise.Change.Shell(), Before: Note{Text: raiseNote(d) + "."}}
-	case !hasCommands:
-		for _, step := range m.afterwards {
-			m.addAdvice(essential, step)
-		}
-		m.advice = append(m.advice, m.instead)
-	}
+	return sentences(ofProtect, undoneInMessage(d), checkpointAdvice(d).Text, ofSpark)
 }
 
-// messageRaise returns the raise that a message has, or nil. That for a visitor is left to its plan, because the first
+// adviceAndSteps returns what follows the facts where there is room for steps. They stand in the order of doing them: the raise
+// that buys time, the group's plan, what removes the cause, and the backfill. What may be done instead comes last.
+func adviceAndSteps(d *verdict.Decision, refer *references) (advice []Note, steps Steps) {
+	raise := ownRaise(&d.Plan)
+	advice = []Note{{cautionsText(d, raise != nil), checkpointAdvice(d).Link}}
+	if raise != nil {
+		steps = Steps{{Command: raise.Change.Shell(), Before: Note{Text: raiseNote(d) + "."}}}
+	}
+	var afterwards []Note
+	switch plan := &d.Plan; {
+	case plan.Offsets == verdict.DeleteOffsets:
+		// The command that deletes them is left out, because Kafka has no dry run for it.
+		note := NoteOn(*plan.Standing)
+		steps = append(steps, Step{note.Preview, Note{Text: note.Condition + ", list its offsets."}, []Note{{refer.deleteOffsets, ToUnusedOffsets}}})
+	case d.Risk == verdict.Skipped:
+		advice = append(advice, skipAdvice(d))
+	default:
+		afterwards = []Note{cureStep(d, refer)}
+	}
+	if d.Plan.ForVisitor && d.Alert != verdict.NotConsumed && d.Risk != verdict.Skipped && d.Risk != verdict.Unknown {
+		advice = append(advice, Note{Text: visitorAdvice(d.Plan.Retirement)})
+	}
+	if needsRecover(&d.Plan) {
+		steps = append(steps, recoverStep(d, refer))
+	}
+	if hasDeletedRecords(d) {
+		afterwards = append(afterwards, Note{refer.backfill, ToLosses})
+	}
+	afterwards = slices.DeleteFunc(afterwards, func(step Note) bool { return step.Text == "" })
+	afterwards = endingWith(afterwards, insteadText(d))
+
+	switch last := len(steps) - 1; {
+	case last < 0:
+		advice = append(advice, afterwards...)
+	case last == 0 && raise != nil && len(afterwards) == 0:
+		advice, steps[0].Before = append(advice, Note{Text: raiseNote(d) + ":"}), Note{}
+	default:
+		steps[last].Afterwards = append(steps[last].Afterwards, afterwards...)
+	}
+	return advice, steps
+}
+
+// endingWith adds a text, which may be empty, to the last of some notes.
+func endingWith(notes []Note, text string) []Note {
+	switch {
+	case text == "":
+	case len(notes) == 0:
+		notes = []Note{{Text: text}}
+	default:
+		notes[len(notes)-1].Text += " " + text
+	}
+	return notes
+}
+
+// cureStep returns the step that removes the cause. A start gets its condition, or is left to the plan if that moves offsets.
+func cureStep(d *verdict.Decision, refer *references) (step Note) {
+	c := cureOf(d)
+	var later string
+	switch starts := c.toStart != ""; {
+	case starts && mustWait(d):
+	case starts && d.Plan.InGroup.OnlyForLeft:
+		step.Text = "Once its offsets are set or deleted on the topics that it seems to have left, start " + c.toStart + "."
+	case starts && startMayBeUnsafe(d):
+		step = Note{beforeStart(d, c) + ", follow " + refer.page + ".", ToGroupPage}
+	default:
+		step.Text = cureText(d, c, refer)
+		if starts && mayNeedResetLater(d) {
+			later, step.Link = afterDeadline(refer), ToGroupPage
+		}
+	}
+	if d.Risk == verdict.Unknown {
+		step.Link = ToForecastRunbook
+	}
+	step.Text = sentences(withPagePromise(step.Text, d), later, surgeRemedy(d.Evidence.Surge))
+	return step
+}
+
+// insteadText says what may be done in place of the steps.
+func insteadText(d *verdict.Decision) string {
+	plan := &d.Plan
+	isSaid := plan.Offsets == verdict.DeleteOffsets || plan.ForVisitor && d.Alert != verdict.NotConsumed && d.Risk != verdict.Unknown
+	switch {
+	case d.Evidence.Successor != "":
+		return "If the backlog is not needed, delete this old group instead."
+	case isSaid || d.Risk == verdict.Failover:
+		return ""
+	}
+	return sentences(weeklyJobAdvice(plan), retirementAdvice(plan.Retirement))
+}
+
+// ownRaise returns the raise among the steps of a decision, or nil. That for a visitor is left to its plan, because the first
 // question is whether it must read at all.
-func messageRaise(plan *verdict.Plan) *plan.Raise {
+func ownRaise(plan *verdict.Plan) *plan.Raise {
 	if plan.ForVisitor {
 		return nil
 	}
@@ -70,39 +134,6 @@ func hasDeletedRecords(d *verdict.Decision) bool {
 
 func raiseWords(raise *plan.Raise) string { return raise.Limits.Words(raise.ExtraDisk) }
 
-// adviseOnGroup adds the cautions that stand before all steps, and the cure.
-func (m *draft) adviseOnGroup(d *verdict.Decision) {
-	plan := &d.Plan
-	switch {
-	case d.Risk == verdict.Unknown:
-		m.afterwards = []Note{{"The runbook of KafkaRetentionForecastMissing has the fix for each reason.", ToForecastRunbook}}
-	case d.Risk == verdict.Failover:
-		m.afterwards, m.instead = []Note{{Text: "Do not move leaders or restart the leader until it has read past them."}}, sentence{}
-	case plan.Offsets == verdict.DeleteOffsets:
-		// The command that deletes them is left out, because Kafka has no dry run for it.
-		note := NoteOn(*plan.Standing)
-		m.commands = Steps{{note.Preview, Note{Text: note.Condition + ", list its offsets."}, []Note{{m.refer.deleteOffsets, ToUnusedOffsets}}}}
-		m.instead = sentence{}
-	case d.Risk == verdict.Skipped:
-		m.addAdvice(caution, checkpointAdvice(d))
-		m.addAdvice(essential, m.rewindAdvice(d))
-	case plan.ForVisitor && d.Alert != verdict.NotConsumed:
-		m.advice, m.instead = append(m.advice, sentence{essential, visitorAdvice(plan.Retirement)}), sentence{}
-		m.addCure(d, startConsumers, "")
-	case plan.Offsets == verdict.RestoreOffsets:
-		m.afterwards = []Note{{Text: "Restore its offsets before it starts."}}
-	default:
-		m.addAdvice(caution, checkpointAdvice(d))
-		m.addCure(d, cureOf(d), surgeRemedy(d.Evidence.Surge))
-	}
-}
-
-// successorAdvice names a new group ID. The steps of the message are for the old one.
-func successorAdvice(successor string) string {
-	return "The new group ID " + human.Escape(successor) + " has taken over, and was not seen to read this backlog. " +
-		"If the backlog is not needed, delete this old group. Otherwise run consumers under its ID."
-}
-
 func visitorAdvice(r verdict.Retirement) string {
 	retire := "set required: false."
 	if r == verdict.RetireByEither {
@@ -113,8 +144,10 @@ func visitorAdvice(r verdict.Retirement) string {
 
 // checkpointAdvice goes with a reset that the consumer may ignore, from the advice to run it until the group's next commit.
 func checkpointAdvice(d *verdict.Decision) Note {
-	movesOffsets := d.Plan.InGroup.Waits || advisesRewind(d)
-	if d.Evidence.ResetUnproven || d.Evidence.NeverJoined && movesOffsets {
+	jump := cmp.Or(d.Threat.Jump, &verdict.Jump{})
+	movesOffsets := d.Plan.InGroup.Waits || advisesRewind(d) || jump.AfterRewind
+	isAboutBacklog := d.Risk != verdict.Unknown && d.Risk != verdict.Failover && d.Plan.Offsets != verdict.DeleteOffsets
+	if isAboutBacklog && (d.Evidence.ResetUnproven || d.Evidence.NeverJoined && movesOffsets) {
 		return Note{CheckpointNote, ToLossRunbook}
 	}
 	return Note{}
@@ -130,14 +163,10 @@ func raiseNote(d *verdict.Decision) string {
 	case raise.BuysInSurge > 0 && d.Evidence.Surge != (verdict.Surge{}):
 		verb = "To buy at least " + human.Words(raise.BuysInSurge) + " at the present rates, raise"
 	}
-	note := verb + " the retention to " + raiseWords(raise) + ", unless it is already higher"
-	if d.Threat.Extended {
-		return "After this step, protect will leave the topic alone. " + note
-	}
-	return note
+	return verb + " the retention to " + raiseWords(raise) + ", unless it is already higher"
 }
 
-// endOfSkipAlert says how to end the alert of a group that has read the records that it may have skipped.
+// endOfSkipAlert says how the alert of a group ends that may have skipped records.
 func endOfSkipAlert(d *verdict.Decision) string {
 	end := "silence this alert."
 	if topic := d.Plan.HeldTopic; topic != "" {
@@ -146,25 +175,15 @@ func endOfSkipAlert(d *verdict.Decision) string {
 	if hasDeletedRecords(d) {
 		end = "only backfill, and " + end
 	}
-	return "If it has read its backlog, " + end
+	return sentences(endOfPageText(d), "If the group has read its backlog, "+end)
 }
 
-// rewindAdvice is endOfSkipAlert, and introduces the steps for a group that has not read those records.
-func (m *draft) rewindAdvice(d *verdict.Decision) Note {
-	var before, otherwise string
-	var link Link
-	if d.Plan.InGroup.Waits {
-		before = "Do " + m.notBeforePlan()
+// skipAdvice is endOfSkipAlert, and says what to do if the plan has no rewind.
+func skipAdvice(d *verdict.Decision) Note {
+	if advisesRewind(d) {
+		return Note{Text: endOfSkipAlert(d)}
 	}
-	switch {
-	case !advisesRewind(d):
-		otherwise, link = "Otherwise see the runbook.", ToLossRunbook
-	case d.Plan.InGroup.Waits:
-		otherwise = "Otherwise:"
-	default:
-		otherwise = "Otherwise, do " + m.notBeforePlan()
-	}
-	return Note{sentences(before, endOfSkipAlert(d), otherwise), link}
+	return Note{sentences(skipCondition(d)+", follow the runbook.", endOfSkipAlert(d)), ToLossRunbook}
 }
 
 func weeklyJobAdvice(plan *verdict.Plan) string {

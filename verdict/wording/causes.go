@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -30,8 +31,8 @@ const (
 	jumpedText      = "Its offset has jumped past records that it may not have read."
 	leftText        = "The group goes on without this topic: its consumer has died or was removed."
 	remainderText   = "The log is idle, and what is unread at its end is probably transaction markers or aborted records."
-	abandonedText   = "It was below a log start when first seen, or a new group ID has replaced it, and it has had no member and no " +
-		"new offset since. A consumer that crashes at every start looks the same. If it must read, set required: true for it."
+	abandonedText   = "It has had no member and no new offset since it was replaced, or first seen below a log start. " +
+		"A consumer that crashes at every start looks the same."
 )
 
 var causes = []causeWords{
@@ -40,7 +41,7 @@ var causes = []causeWords{
 	{
 		verdict.OpenTransaction, "open transaction", "is blocked",
 		says("An open transaction holds it at the last stable offset."),
-		advises("Find the transaction with kafka-transactions.sh describe-producers, and end it."),
+		always(cure{text: "Find that transaction and end it.", inPlan: "Find the transaction with kafka-transactions.sh describe-producers, and end it."}),
 	},
 	{verdict.Slow, "lagging", "lags", slowText, slowRemedy}, // A group that is catching up fast has this cause too.
 	{verdict.Rebalancing, "rebalancing", "is rebalancing", rebalancingText, rebalancingRemedy},
@@ -54,7 +55,7 @@ var causes = []causeWords{
 	{verdict.Abandoned, "abandoned", "seems abandoned", says(abandonedText), advises(checkConsumers)},
 	{
 		verdict.Left, "left the topic", "has unsubscribed", says(leftText),
-		always(cure{toStart: "its consumer of this topic.", inPlan: "When you start its consumers, include that of this topic."}),
+		always(cure{toStart: "its consumer of this topic", inPlan: "When you start its consumers, include that of this topic."}),
 	},
 	{verdict.NeverCommitted, "never committed", "lacks an offset", neverCommittedText, advises(checkPartitions)},
 	{verdict.Remainder, "last offsets unread", "has a few offsets left", says(remainderText), remainderRemedy},
@@ -109,7 +110,7 @@ func mayBeDown(e *verdict.Evidence) bool { return !e.HasMembers && !e.CommitsEls
 func stalledRemedy(d *verdict.Decision) cure {
 	switch e := &d.Evidence; {
 	case mayBeDown(e):
-		return cure{toStart: "its consumers, or find out why they hang.", inPlan: "If its consumers run, find out why they hang."}
+		return cure{toStart: "its consumers", afterStart: ", or find out why they hang", inPlan: "If its consumers run, find out why they hang."}
 	case e.CommitsElsewhere:
 		return cure{text: "Find out why its running consumer does not commit" + whereText(e) + "."}
 	}
@@ -118,7 +119,7 @@ func stalledRemedy(d *verdict.Decision) cure {
 
 func slowText(e *verdict.Evidence) string {
 	if where := whereText(e); where != "" {
-		return "Its backlog is" + where + ". There it " + ratesClause(e.Rates)
+		return "Its backlog is" + where + ", where it " + ratesClause(e.Rates)
 	}
 	return "It " + ratesClause(e.Rates)
 }
@@ -127,15 +128,20 @@ func slowRemedy(d *verdict.Decision) cure {
 	catchesUp := d.Evidence.Rates.CatchUp > 0
 	switch {
 	case catchesUp && d.Threat.NoLossExpected:
-		return cure{text: "It needs nothing if that lasts."}
+		return cure{needsNothing: true}
 	case catchesUp && d.Risk == verdict.Late:
 		return cure{mayStillLose: true}
 	case catchesUp:
 		return cure{}
-	case d.Evidence.AnotherConsumerHelps:
-		return cure{text: "Speed up or add consumers."}
 	}
-	return cure{text: "Speed up its consumers. Adding one does not help, because they cannot share a partition."}
+	c := cure{text: "Speed up its consumers.", inPlan: "Speed up its consumers. Adding one does not help, because they cannot share a partition."}
+	if d.Evidence.AnotherConsumerHelps {
+		c.inPlan = "Speed up or add consumers."
+	}
+	if d.Evidence.Surge.Bytes > 0 {
+		c.text = "Slow down the producer, or speed up the consumers."
+	}
+	return c
 }
 
 func rebalancingText(e *verdict.Evidence) string {
@@ -147,7 +153,8 @@ func rebalancingText(e *verdict.Evidence) string {
 
 func rebalancingRemedy(d *verdict.Decision) cure {
 	if keepsLeaving := d.Evidence.Period.IsKnown(); keepsLeaving {
-		return cure{text: "Find out why its members keep leaving. If it runs on a schedule, let each run read more."}
+		const findOut = "Find out why its members keep leaving."
+		return cure{text: findOut, inPlan: findOut + " If it runs on a schedule, let each run read more."}
 	}
 	return cure{text: "Find out why its members keep joining or leaving."}
 }
@@ -214,20 +221,46 @@ func whereText(e *verdict.Evidence) string {
 	return where + ", assigned to " + human.List(slices.Compact(names), maxNamedMembers)
 }
 
-// noProgressText says since when the group has made no progress, or returns "" if that is not known.
-func noProgressText(e *verdict.Evidence) string {
+// stateText says what is wrong with the group, in one sentence with its most telling figure.
+func stateText(d *verdict.Decision) string {
+	e := &d.Evidence
+	cause := wordsFor(d.Cause).sentence(e)
+	switch {
+	case d.Risk == verdict.Skipped:
+		return jumpText(d)
+	case d.Risk == verdict.Lost:
+		return pastLossText(d)
+	case readsPartOfSurge(d):
+		return ""
+	case limitClause(d) != "":
+		return joined(cause, limitClause(d))
+	case d.Threat.Lost != nil, mustWait(d):
+		return cause
+	}
+	return joined(cause, cmp.Or(noProgressClause(e), noCommitClause(e)))
+}
+
+func successorText(successor string) string {
+	if successor == "" {
+		return ""
+	}
+	return "The new group ID " + human.Escape(successor) + " has taken over, and was not seen to read this backlog."
+}
+
+// noProgressClause says since when the group has made no progress, or returns "" if that is not known.
+func noProgressClause(e *verdict.Evidence) string {
 	since, known := e.NoProgressSince.Get()
 	switch {
 	case !known:
 		return ""
 	case e.SinceFirstSeen:
-		return "It has made no progress since the exporter first saw it, at " + minuteOf(since) + "."
+		return "it has made no progress since the exporter first saw it, at " + minuteOf(since)
 	}
-	return "It has made no progress since " + minuteOf(since) + "."
+	return "it has made no progress since " + minuteOf(since)
 }
 
-// noCommitText says for how long a new exporter has seen no commit. It returns "" if that is only a moment.
-func noCommitText(e *verdict.Evidence) string {
+// noCommitClause says for how long a new exporter has seen no commit. It returns "" if that is only a moment.
+func noCommitClause(e *verdict.Evidence) string {
 	commit := "commit"
 	if len(e.NoCommitOn) > 0 {
 		commit += " on " + partitionsText(e.NoCommitOn)
@@ -235,7 +268,7 @@ func noCommitText(e *verdict.Evidence) string {
 	// The time is rounded down to a few fixed values, because each new message starts a new Prometheus series.
 	for _, minutes := range []model.Millis{10, 5, 2} {
 		if e.NoCommitFor >= minutes*minute {
-			return fmt.Sprintf("It has made no %s in the %d minutes since the exporter started.", commit, minutes)
+			return fmt.Sprintf("it has made no %s in the %d minutes since the exporter started", commit, minutes)
 		}
 	}
 	return ""

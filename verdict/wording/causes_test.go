@@ -32,7 +32,7 @@ func TestEachCauseHasItsWords(t *testing.T) {
 		}
 		d := &verdict.Decision{Cause: w.cause, Evidence: verdict.Evidence{Partitions: []int32{0}}}
 		remedy := w.remedy(d)
-		for _, text := range []string{w.sentence(&d.Evidence), sentences(remedy.toStart, remedy.text)} {
+		for _, text := range []string{w.sentence(&d.Evidence), sentences(remedy.startText(), remedy.text)} {
 			isLeftToPlan := text == "" && w.cause == verdict.OffsetReset && w.sentence(&d.Evidence) != ""
 			if !strings.HasSuffix(text, ".") && !isLeftToPlan {
 				t.Errorf("%s has %q in place of a sentence", w.cause, text)

@@ -73,7 +73,8 @@ func CatchUp(catchUp model.Millis) string {
 }
 
 // surgeText describes a surge of the traffic, or returns "" if there is none.
-func surgeText(surge verdict.Surge) string {
+func surgeText(d *verdict.Decision) string {
+	surge := d.Evidence.Surge
 	if surge.Records == 0 {
 		return ""
 	}
@@ -81,7 +82,18 @@ func surgeText(surge verdict.Surge) string {
 	if surge.Bytes > 0 {
 		rate += " (" + human.RoughBytes(model.Saturate[model.Bytes](surge.Bytes)) + ")"
 	}
+	if readsPartOfSurge(d) {
+		return "The traffic has surged to " + rate + " each second, and the group reads " + roundRate(d.Evidence.Rates.Read, 2) + " of them."
+	}
 	return "The traffic has surged to " + rate + " each second."
+}
+
+// readsPartOfSurge reports whether the rate of a surge is also the one that a slow group falls behind.
+func readsPartOfSurge(d *verdict.Decision) bool {
+	e := &d.Evidence
+	written := roundRate(e.Rates.Written, 2)
+	fallsBehind := d.Cause == verdict.Slow && e.Rates.CatchUp == 0 && e.Rates.Read < e.Rates.Written && roundRate(e.Rates.Read, 2) != written
+	return fallsBehind && len(e.Partitions) == 0 && written == roundRate(e.Surge.Records, 2)
 }
 
 // roundPeriod rounds a duration to days, hours, 5 minutes or minutes, whichever is the largest unit of which it has at

@@ -7,38 +7,45 @@ import (
 	"kafka-retention-exporter/verdict"
 )
 
-// lostText says how many offsets were deleted unread, and by what if that was not the retention. lost may be nil.
-func lostText(lost *verdict.LostRecords) string {
-	var text string
+// lostText says how many offsets were deleted unread. lost may be nil. reader is the word for the group, and isRough is set if
+// a part of an exact count is an estimate.
+func lostText(lost *verdict.LostRecords, reader string, isRough bool) string {
+	var count string
 	switch {
 	case lost == nil:
 		return ""
 	case lost.Offsets == 0 && lost.Backfill > 0:
-		return "Of the offsets that it may have missed, " + human.Int(lost.Backfill) + " are gone so far."
+		return "Kafka has deleted " + human.Count(lost.Backfill, "offset") + " that " + reader + " may have missed."
 	case lost.Offsets == 0:
-		text = "Records were deleted before it read them"
-	case lost.Offsets == 1:
-		text = "1 offset was deleted before it read it"
-	case lost.IsEstimate:
-		text = "About " + roughCount(lost.Offsets) + " offsets were deleted before it read them"
+		count = "records"
+	case lost.IsEstimate && lost.Offsets > 1:
+		count = "about " + roughCount(lost.Offsets) + " offsets"
+	case isRough:
+		count = "about " + human.Count(lost.Offsets, "offset")
 	default:
-		text = human.Int(lost.Offsets) + " offsets were deleted before it read them"
+		count = human.Count(lost.Offsets, "offset")
 	}
-	switch {
-	case lost.Backfill > 0:
-		text += ". Up to " + human.Int(lost.Backfill) + " are gone so far."
-	case lost.CanGrow && lost.Offsets > 0:
-		text += " (so far)."
-	default:
-		text += "."
+	text := "Kafka has deleted " + count + " that " + reader + " had not read"
+	if lost.Backfill > 0 {
+		text += ", or up to " + human.Int(lost.Backfill) + " if you count those that it may have skipped"
 	}
+	if lost.Recreated {
+		text += ", and any records that came after the exporter's last poll"
+	}
+	return text + "."
+}
+
+// earlyDeletionText says what has deleted some records, if that was not the retention. lost may be nil.
+func earlyDeletionText(lost *verdict.LostRecords) string {
 	switch {
+	case lost == nil:
+		return ""
 	case lost.Recreated:
-		return text + " The topic was deleted and created again, so any records after its last poll are lost too."
+		return "The topic was deleted and created again."
 	case lost.WereNotDue:
-		return text + " They were not due yet, so look for a call of DeleteRecords or a changed config."
+		return "Records were deleted before they were due, as by DeleteRecords or a changed config."
 	}
-	return text
+	return ""
 }
 
 // pastLossText says where a group stands that has lost records, and is not about to lose more.
@@ -50,68 +57,72 @@ func pastLossText(d *verdict.Decision) string {
 		return uncommittedText(d)
 	case d.Evidence.ResetUnproven:
 		return "Its offsets were reset."
+	case d.Plan.InGroup.IsMoving:
+		return "It now reads on."
 	}
 	return "It has moved past the gap."
 }
 
-// jumpCauseText says what came before a jump, or returns "".
+// jumpCauseText returns the beginning of the sentence on a jump, up to its subject.
 func jumpCauseText(jump *verdict.Jump) string {
 	switch {
 	case jump.FellShort:
-		return "It was rewound, but not far enough."
+		return "After a rewind that fell short, it"
 	case jump.AfterRewind:
-		return "It was rewound, but no commit shows that it read there."
+		return "No commit shows that its rewind took effect, so it"
 	case jump.AfterReset:
-		return "A tool may have reset it."
+		return "After what may have been a tool's reset, it"
 	case jump.Unwatched:
-		return "The exporter could not watch it for a while."
+		return "While the exporter could not watch, the group"
 	case jump.Overshot:
-		return "Its committed offset had been moved beyond the log end."
+		return "After its offset was moved beyond the log end, it"
 	case jump.BeyondEnd:
-		return "Its committed offset was beyond the log end, as after a migration."
+		return "From an offset beyond the log end, as after a migration, it"
 	case jump.AfterExpiry:
-		return "Its offsets had reached their expiry."
+		return "After its offsets expired, it"
 	case jump.OnAddedPartition:
-		return "Partitions were added, and had records before its consumers found them."
+		return "Partitions were added, and the group"
 	}
-	return ""
+	return "It"
 }
 
-// jumpText says which records the group's offset has passed, and how to tell whether it has read them.
+// jumpText says which records the group's offset has passed.
 func jumpText(d *verdict.Decision) string {
 	jump := d.Threat.Jump
-	readable := " that can still be read. "
-	if jump.Readable < jump.Skipped {
-		readable = ", of which some can still be read. "
-	}
 	// The log end at the time of the jump is known to within a poll, and not at all without one.
 	rough := roughCount(jump.Skipped)
-	jumped := "It jumped to the log end, past about " + rough + singularIfOne(rough, " record", " records") + readable
-	upTo := "up to " + human.Count(jump.Skipped, "record") + readable
-	const (
-		past        = "Its offset is past "
-		unless      = "missed them unless auto.offset.reset is earliest."
-		loggedReset = "If it missed any, its consumers have logged an offset reset."
-	)
+	passed := " jumped past about " + rough + singularIfOne(rough, " record", " records")
+	upTo := "up to " + human.Count(jump.Skipped, "record")
 	switch {
-	case d.Evidence.Spark && !jump.Unwatched:
-		return jumped + "A Spark query has read them, unless it was given a new checkpoint."
-	case jump.FellShort:
-		return past + upTo + "It " + unless
-	case jump.AfterRewind && d.Evidence.NeverJoined:
-		return past + upTo + "A job with its own checkpoint ignores a rewind, so look in its log for the offset at which it started."
-	case jump.AfterRewind, jump.Overshot:
-		return past + upTo + "Its log shows at which offset it started."
-	case jump.AfterReset:
-		return jumped + "If it ignored a reset, it " + unless
-	case jump.BeyondEnd: // Even earliest skips them if the log has grown past that offset first.
-		return jumped + "It missed them unless it has read this log from its start."
+	case jump.FellShort, jump.AfterRewind:
+		passed = " may still be past " + upTo
 	case jump.Unwatched && jump.Deleted > 0:
-		return past + "up to " + human.Count(jump.Deleted, "deleted offset") + " and " + upTo + loggedReset
-	case jump.Unwatched:
-		return past + upTo + loggedReset
+		passed = " moved past up to " + human.Count(jump.Deleted, "deleted offset") + " and " + upTo
+	case jump.Unwatched, jump.Overshot:
+		passed = " moved past " + upTo
 	}
-	return jumped + "It " + unless
+	if jump.Readable < jump.Skipped {
+		return jumpCauseText(jump) + passed + ", some of which Kafka still has."
+	}
+	return jumpCauseText(jump) + passed + " that Kafka still has."
+}
+
+// skipCondition returns the clause under which a group has missed the records that its offset has passed.
+func skipCondition(d *verdict.Decision) string {
+	const unlessEarliest = "Unless auto.offset.reset is earliest"
+	switch jump := d.Threat.Jump; {
+	case d.Evidence.Spark && !jump.Unwatched:
+		return "If its Spark query was given a new checkpoint"
+	case jump.FellShort:
+		return unlessEarliest
+	case jump.AfterRewind, jump.Overshot, jump.AfterReset:
+		return "Unless the consumer's own log shows that it started before those records"
+	case jump.BeyondEnd: // Even earliest skips them if the log has grown past that offset first.
+		return "Unless it has read this log from its start"
+	case jump.Unwatched:
+		return "If its consumers have logged an offset reset"
+	}
+	return unlessEarliest
 }
 
 func endOfPageText(d *verdict.Decision) string {

@@ -9,34 +9,43 @@ import (
 // MaxMessage is the length limit of a message in bytes. Some Prometheus services reject label values over 1,024.
 const MaxMessage = 1000
 
-// Message returns the message of an alert: its headline, its text, and its commands last. If that is longer than MaxMessage,
-// the steps stay and sentences go, in the order of their importance. The group's page has them all.
+// Message returns the notification of an alert: its headline, a prohibition, what is wrong, and what to do first. It is one
+// paragraph, which may end with the command recover.
 func Message(d *verdict.Decision, login shell.Login) string {
-	m := draftOf(d, &inMessage)
-	prose := make([]sentence, 0, 32) // The constant capacity keeps the slice on the stack.
-	for _, part := range [][]sentence{{{essential, headline(d)}, m.prohibition}, m.why, m.what, {{answer, pagingText(d.Paging)}}, m.advice} {
-		prose = append(prose, part...)
+	var prose string
+	var command shell.Line
+	if saved := d.Saved; saved != nil {
+		prose, command = saved.Notification, restoredCommand(saved.Recover)
+	} else {
+		prose, command = notification(d)
 	}
-	ending := func(least importance) string { return m.steps(least).MessageSuffix(login) }
-	if message, fits := fit(prose, ending); fits {
+	if message := sentences(headline(d), prose, command.For(login)); prose != "" && len(message) <= MaxMessage {
 		return message
 	}
-	message, _ := fit(prose, func(importance) string { return " " + StepsAreOnPage })
-	return message
+	return sentences(headline(d), referral(d))
 }
 
-// fit leaves out the least important sentences until they and an ending fit into a message. The ending is slow to write,
-// and must be the same for the importances from background to cost.
-func fit(prose []sentence, ending func(least importance) string) (message string, fits bool) {
-	end := ending(background)
-	for least := background; least <= essential && !fits; least++ {
-		if least > cost {
-			end = ending(least)
-		}
-		message = join(prose, least) + end
-		fits = len(message) <= MaxMessage
+// notification returns what follows the headline of a message. That is empty if a decision has no figures.
+func notification(d *verdict.Decision) (prose string, command shell.Line) {
+	if d.Several != nil && d.Several.IsRestored {
+		return "", command
 	}
-	return message, fits
+	f := factsOf(d)
+	action, runsRecover := firstAction(d)
+	if runsRecover {
+		command = recoverCommandOf(d)
+	}
+	return sentences(f.scope, f.prohibition, f.why, f.what, action), command
+}
+
+// referral stands in for a notification that is too long, or that the state file lacks.
+func referral(d *verdict.Decision) string {
+	scope := scopeText(d)
+	nameTheGroup(&scope)
+	if prohibitionText(d) != "" || d.Saved != nil && d.Saved.HasProhibition() {
+		return sentences(scope, verdict.WaitForStatusPage, "That page has the cause and the steps.")
+	}
+	return sentences(scope, "Open its status page, which has the cause and the steps.")
 }
 
 // headline returns the first sentence of a message, from which the Prometheus rules make the title of a notification. They put

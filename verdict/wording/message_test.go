@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/internal/shell"
-	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -43,34 +42,10 @@ func TestOnlyAMessageLogsIn(t *testing.T) {
 		},
 	}
 	const option = `"$BOOTSTRAP" --command-config admin.properties`
-	if message := Message(d, shell.NeedsLogin); strings.Count(message, option) != 2 {
-		t.Errorf("want both commands to log in: %s", message)
+	if message := Message(d, shell.NeedsLogin); strings.Count(message, option) != 1 {
+		t.Errorf("want the command to log in: %s", message)
 	}
 	if others := Message(d, shell.NoLogin) + Of(d).Command; strings.Contains(others, "--command-config") {
 		t.Errorf("want no login in: %s", others)
-	}
-}
-
-func TestShortenedPageKeepsTheEndOfAProtection(t *testing.T) {
-	shortened := 0
-	for length := 1; length < MaxMessage; length += 10 {
-		d := &verdict.Decision{
-			Alert: verdict.LossPredicted, Risk: verdict.Retention, Cause: verdict.NoMembers, HasDeadline: true,
-			Threat: verdict.Threat{Deletion: &verdict.Deletion{}, Extended: true, ProtectedUntil: model.Known(model.Instant(1))},
-			Plan: verdict.Plan{
-				Group: strings.Repeat("g", length), InGroup: movesAnOffset,
-			},
-		}
-		message := Message(d, shell.NoLogin)
-		hasCause, hasThreat := strings.Contains(message, "It has no members."), strings.Contains(message, retentionText(&d.Threat))
-		if hasCause && !hasThreat {
-			shortened++
-		}
-		if hasCause && !strings.Contains(message, "It is protected until") {
-			t.Errorf("the page keeps its cause, but not the end of the protection: %s", message)
-		}
-	}
-	if shortened == 0 {
-		t.Error("no page was shortened")
 	}
 }

@@ -14,7 +14,7 @@ import (
 // StartText says in whole sentences whether to start or restart the consumers of a plan's group. start is the plan's answer.
 func StartText(p *verdict.GroupPlan, start plan.Start) string {
 	verb := "start"
-	if p.HasMembers {
+	if consumersRun(p) {
 		verb = "restart"
 	}
 	switch start.Answer {
@@ -29,6 +29,8 @@ func StartText(p *verdict.GroupPlan, start plan.Start) string {
 	}
 	return sentences(safeStart(p, start), noOffsetText(start.Uncommitted), startLimits(p))
 }
+
+func consumersRun(p *verdict.GroupPlan) bool { return p.HasMembers || p.IsMoving }
 
 // firstStep says what must happen before a start.
 func firstStep(p *verdict.GroupPlan, mustMove []plan.PlannedOffset) string {
@@ -57,13 +59,12 @@ func safeStart(p *verdict.GroupPlan, start plan.Start) string {
 		buysTime = append(buysTime, "commit the offsets again")
 	}
 	switch {
-	case p.HasMembers && when == "":
+	case consumersRun(p) && when == "":
 		return "A restart of the consumers skips no record."
-	case p.HasMembers:
+	case consumersRun(p):
 		return sentences("A restart of the consumers skips no record if they run again"+when+".", caution)
 	case len(buysTime) > 0:
-		first := strings.Join(buysTime, " and ")
-		return sentences(strings.ToUpper(first[:1])+first[1:]+" first, or start the consumers"+when+".", caution)
+		return sentences(capitalized(strings.Join(buysTime, " and "))+" first, or start the consumers"+when+".", caution)
 	}
 	return sentences("Start the consumers"+when+".", caution)
 }

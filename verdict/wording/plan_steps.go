@@ -311,7 +311,7 @@ func backfillNote(ranges []plan.Backfill) string {
 			soFar = " so far"
 		}
 	}
-	return "Backfill the deleted offsets, which are " + upTo + human.Int(records) + soFar + ". This can wait until the consumers run."
+	return "Backfill the deleted offsets (" + upTo + human.Int(records) + " in all" + soFar + "). This can wait until the consumers run."
 }
 
 func partitionCount(offsets []plan.PlannedOffset) string {
@@ -345,5 +345,5 @@ func BesidesPlan(d *verdict.Decision) Note {
 	case d.Risk == verdict.Skipped:
 		return Note{sentences(checkpoint.Text, endOfSkipAlert(d)), checkpoint.Link}
 	}
-	return Note{sentences(checkpoint.Text, weeklyJobAdvice(plan), retirementAdvice(plan.Retirement)), checkpoint.Link}
+	return Note{sentences(withPagePromise("", d), checkpoint.Text, weeklyJobAdvice(plan), retirementAdvice(plan.Retirement)), checkpoint.Link}
 }

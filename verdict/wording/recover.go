@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -12,20 +13,20 @@ import (
 
 const (
 	stopIfStuck    = "If it is still stuck, stop its consumers first."
+	withoutRewind  = "Leave out --rewind if the group has read those records."
 	atEverySidecar = "Do that at each sidecar."
 )
 
-// notBeforePlan follows the word "Do" in the advice, and adds its link to that.
-func (m *draft) notBeforePlan() string {
-	m.addLink(ToGroupPage)
-	return "not start or restart it until recover or " + m.refer.page + " says so."
-}
+// mustWait reports whether a start would skip records on a topic that the group reads.
+func mustWait(d *verdict.Decision) bool { return d.Plan.InGroup.Waits && !d.Plan.InGroup.OnlyForLeft }
 
 // CheckpointNote goes with each reset of a group that never joined.
 const CheckpointNote = "A job with its own checkpoint ignores a reset: see the runbook."
 
 // RestartNote goes with the commits in the plan of such a group.
 const RestartNote = "A process that still runs ignores the new offsets, and must be restarted. " + CheckpointNote
+
+const sparkNote = "The Spark query needs failOnDataLoss=false, or it fails at its start. Remove that option when it has caught up."
 
 const connectorNote = "A connector must be stopped, because a paused one stays in its group."
 
@@ -53,24 +54,33 @@ func advisesRewind(d *verdict.Decision) bool {
 	return d.Risk == verdict.Skipped && d.Plan.InGroup.Rewinds
 }
 
-// needsRecover reports whether the group's plan has a raise or an offset that its message lacks.
+// needsRecover reports whether the group's plan has a raise or an offset that the steps of its alert lack.
 func needsRecover(plan *verdict.Plan) bool {
-	lacksOwnRaise := plan.Raise != nil && messageRaise(plan) == nil
+	lacksOwnRaise := plan.Raise != nil && ownRaise(plan) == nil
 	return plan.InGroup.Any() || lacksOwnRaise
 }
 
+// recoverCommandOf returns the dry run of the group's plan.
+func recoverCommandOf(d *verdict.Decision) shell.Line {
+	if advisesRewind(d) {
+		return RecoverCommand(d.Plan.Group, d.Address, "--rewind").Line()
+	}
+	return RecoverCommand(d.Plan.Group, d.Address).Line()
+}
+
 // recoverStep returns the step that leads to the group's plan.
-func (m *draft) recoverStep(d *verdict.Decision) Step {
-	plan, note := &d.Plan, "Follow the plan on "+m.refer.page+", or run this and do what it says."
-	var options []string
+func recoverStep(d *verdict.Decision, refer *references) Step {
+	kinds, note := &d.Plan.InGroup, "Follow the plan on "+refer.page+", or run this and do what it says."
 	switch {
+	case advisesRewind(d) && mustWait(d):
+		note = sentences(note, withoutRewind)
 	case advisesRewind(d):
-		options = []string{"--rewind"}
-	case plan.InGroup.Moves && plan.InGroup.OnlyBelowLogStart && d.Evidence.HasMembers: // A consumer that runs moves past a deleted offset by itself.
+		note = skipCondition(d) + ", run this and do what it says."
+	case kinds.Moves && kinds.OnlyBelowLogStart && d.Evidence.HasMembers: // A consumer that runs moves past a deleted offset by itself.
 		note = sentences(note, stopIfStuck)
 	}
-	if plan.InGroup.OnSidecars {
+	if kinds.OnSidecars {
 		note = sentences(note, atEverySidecar)
 	}
-	return Step{Command: RecoverCommand(plan.Group, d.Address, options...).Line(), Before: Note{note, ToGroupPage}}
+	return Step{Command: recoverCommandOf(d), Before: Note{note, ToGroupPage}}
 }

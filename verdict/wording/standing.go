@@ -38,7 +38,7 @@ func NoteOn(s verdict.Standing) StatusNote {
 	switch s.Status {
 	case forecast.StatusAbandoned:
 		return StatusNote{
-			Text:      "The group is probably abandoned. " + abandonedText + " Delete it only if it is retired.",
+			Text:      "The group is probably abandoned. " + abandonedText + " If the group must read, set required: true for it. Delete it only if it is retired.",
 			Condition: "If it is retired",
 			Command:   tool.With("--delete").Group(s.Group).Line(),
 			Preview:   preview.Line(),

@@ -5,29 +5,22 @@ const StepsAreOnPage = "The steps are on its status page."
 
 // references has the words that send the reader to the group's status page.
 type references struct {
-	page string
-	// startUnlessLate is followed by whom to start. startUnlessExpired takes its place if the offsets may expire at any time.
-	startUnlessLate, startUnlessExpired   string
+	page                                  string
 	backfill, mayStillLose, deleteOffsets string
 }
 
 var (
 	inMessage = references{
-		page:               "its status page",
-		startUnlessLate:    "If the deadline has passed, use the steps on its status page. Otherwise, start ",
-		startUnlessExpired: "If its status page says that its offsets have expired, use the steps there. Otherwise, start ",
-		backfill:           "Backfill the deleted offsets, which its status page lists.",
-		mayStillLose:       "It may still lose records, so see its status page.",
-		deleteOffsets:      "If you are sure, delete them with the command on its status page.",
+		page:          "its status page",
+		backfill:      "Backfill the deleted offsets, which its status page lists.",
+		mayStillLose:  "The group may still lose records, so see its status page.",
+		deleteOffsets: "If you are sure, delete them with the command on its status page.",
 	}
-	// The steps of the status page are current, so it needs no caution about old ones.
 	onStatusPage = references{
-		page:               "the group's page",
-		startUnlessLate:    "Start ",
-		startUnlessExpired: "Start ",
-		backfill:           "Backfill the deleted offsets in the list of recent losses.",
-		mayStillLose:       "It may still lose records.",
-		deleteOffsets:      `If you are sure, delete them with the group's command under "Unused offsets".`,
+		page:          "the group's page",
+		backfill:      "Backfill the deleted offsets in the list of recent losses.",
+		mayStillLose:  "The group may still lose records.",
+		deleteOffsets: `If you are sure, delete them with the group's command under "Unused offsets".`,
 	}
 )
 

@@ -1,12 +1,12 @@
 // Package wording turns the decisions of the package verdict into sentences and shell commands. It reads nothing but those
 // decisions, and decides nothing itself.
 //
-//   - causes.go has the name, the sentence and the remedy of each cause.
-//   - threat.go says what will happen to the records, and losses.go what has happened.
-//   - advice.go says what to do, cure.go how to remove the cause, and recover.go when that is to follow the group's plan. command.go builds the commands.
-//   - message.go joins those into the message of an alert, after a headline. draft.go says which sentences go first.
+//   - message.go makes the notification of an alert from a headline, the facts and the first action.
+//   - facts.go puts the facts in order. causes.go has those on each cause, threat.go says what will happen to the records,
+//     losses.go what has happened, and several.go what is said about a whole group.
+//   - action.go says what to do first, cure.go how to remove the cause, and recover.go when to follow the group's plan.
+//   - advice.go has the cautions, and the steps of the other outputs. command.go builds their commands.
 //   - steps.go has the steps as values, and restored.go reads them from the state file.
-//   - several.go has what a message says about a whole group.
 //   - statuspage.go has the sentences that the status page words differently.
 //   - plan_steps.go has the steps of a group's plan, and plan_start.go the answer about its start.
 //   - summary.go has the few words with which the status page and check sum up a verdict.
@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/alertconfig"
 )
 
 // Text explains a decision in whole sentences, without the group, the topic or the time left. It changes only when
@@ -30,30 +31,21 @@ type Text struct {
 }
 
 // Of returns the text of a decision, which may be nil.
-func Of(d *verdict.Decision) Text { return textWithPaging(d, &inMessage) }
+func Of(d *verdict.Decision) Text { return textOf(d, &inMessage) }
 
 // OnStatusPage is Of without the references to the status page.
-func OnStatusPage(d *verdict.Decision) Text { return textWithPaging(d, &onStatusPage) }
+func OnStatusPage(d *verdict.Decision) Text { return textOf(d, &onStatusPage) }
 
-func textWithPaging(d *verdict.Decision, refer *references) Text {
-	if d == nil {
-		return Text{}
+// heldBackText says why a group does not page, if its message must say so. The group's page has the other reasons.
+func heldBackText(d *verdict.Decision) string {
+	followsEstimate := d.Threat.Deletion != nil && d.Threat.Deletion.ByOffsets && (d.Risk == verdict.Retention || d.Risk == verdict.RetentionUsed)
+	switch {
+	case d.Paging == verdict.NoPageUntilConfirmed && followsEstimate:
+		return "It does not page until deletions confirm that estimate."
+	case d.Paging == verdict.NoPageUntilConfirmed, d.Paging == verdict.NoPageForVisitor:
+		return WhyNoPage(d.Paging)
 	}
-	t := textOf(d, refer)
-	t.What = sentences(t.What, pagingText(d.Paging))
-	return t
-}
-
-// pagingText returns what a message says about the group's page. It leaves the other reasons to the group's page.
-func pagingText(paging verdict.Paging) string {
-	switch paging {
-	case verdict.PageFollows:
-		return "A page will follow."
-	case verdict.NoPageForVisitor, verdict.NoPageUntilConfirmed:
-		return WhyNoPage(paging)
-	default:
-		return ""
-	}
+	return ""
 }
 
 // WhyNoPage says why a group does not page. It returns "" if nothing holds back its page.
@@ -72,29 +64,67 @@ var whyNoPage = map[verdict.Paging]string{
 	verdict.NoPageUntilStopped:   "It does not page until it is known to have stopped.",
 }
 
-// ToSave returns the text of a decision for the state file. That leaves out whether a page follows and how many records a start
-// would skip, which can change before a report updates the restored alert.
+// ToSave returns the text of a decision for the state file. That leaves out what can change before a report updates the restored
+// alert: whether a page follows, whether the deadline has come, and how many records a start would skip. Its notification is
+// that of a page, because a restored warning can become one.
 func ToSave(d *verdict.Decision) verdict.Text {
+	if d.Saved != nil {
+		return *d.Saved
+	}
 	lasting := *d
-	lasting.Threat.Expiry.Unread = 0
-	return textOf(&lasting, &inMessage).Text
+	lasting.Severity, lasting.Paging = alertconfig.Critical, verdict.PagingUnstated
+	lasting.IsDue, lasting.Threat.Expiry.Unread = d.IsDue && !d.HasDeadline, 0
+	t := Of(&lasting).Text
+	prose, command := notification(&lasting)
+	t.Notification, t.Recover = prose, command.String()
+	return t
 }
 
-func textOf(d *verdict.Decision, refer *references) Text {
-	if d.Saved != nil {
-		return Text{Text: *d.Saved, Steps: restoredSteps(d.Saved)}
+func textOf(d *verdict.Decision, refer *references) (t Text) {
+	if d == nil {
+		return t
 	}
-	m := draftOf(d, refer)
-	t := verdict.Text{Why: join(m.why, background), What: join(m.what, background), Advice: sentences(m.prohibition.text, join(m.advice, background))}
-	steps := m.steps(background)
-	t.Command, t.Notes = steps.Commands("\n").String(), steps.Notes("\n")
-	if raise := messageRaise(&d.Plan); raise != nil {
+	if d.Saved != nil {
+		t.Text, t.Steps = *d.Saved, restoredSteps(d.Saved)
+		t.What = sentences(t.What, heldBackText(d))
+		return t
+	}
+	f := factsOf(d)
+	t.Why, t.What = sentences(f.scope, f.why), sentences(headlineInFull(d), f.what)
+	advice, steps := adviceAndSteps(d, refer)
+	if f.prohibition != "" {
+		advice = slices.Insert(advice, 0, Note{f.prohibition, ToGroupPage})
+	}
+	for _, note := range advice {
+		t.Advice = sentences(t.Advice, note.Text)
+		if note.Link != NoLink && !slices.Contains(t.Links, note.Link) {
+			t.Links = append(t.Links, note.Link)
+		}
+	}
+	t.Steps, t.Command, t.Notes = steps, steps.Commands("\n").String(), steps.Notes("\n")
+	if raise := ownRaise(&d.Plan); raise != nil {
 		t.Strimzi, t.Raise, t.RaiseWords = raise.Change.Command().Strimzi, raise.Limits, raiseWords(raise)
 	}
-	return Text{t, steps, m.links}
+	return t
 }
 
 // sentences joins the parts that are not empty with spaces.
 func sentences(parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " ")
+}
+
+// capitalized returns a clause as the beginning of a sentence.
+func capitalized(clause string) string { return strings.ToUpper(clause[:1]) + clause[1:] }
+
+// joined makes one sentence of another and a clause, which may be empty.
+func joined(sentence, clause string) string {
+	switch {
+	case clause == "":
+		return sentence
+	case sentence == "":
+		return capitalized(clause) + "."
+	case strings.HasPrefix(sentence, "It "):
+		clause = strings.TrimPrefix(clause, "it ")
+	}
+	return strings.TrimSuffix(sentence, ".") + ", and " + clause + "."
 }

@@ -5,71 +5,30 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/plan"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 const (
 	belowLogStartText = "Its committed offset is below the log start"
-	unlessEarliest    = ", unless auto.offset.reset is earliest, which rereads the whole log."
+	restoredByProtect = "Its offsets expire, and protect then commits them again."
+	unlessEarliest    = " unless auto.offset.reset is earliest."
 )
 
-// why returns the sentences on the records that are lost so far, and on the cause.
-func why(d *verdict.Decision) []sentence {
-	lost, e := sentence{loss, lostText(d.Threat.Lost)}, &d.Evidence
-	switch d.Risk {
-	case verdict.Skipped: // The records that can still be read matter more than those that are gone.
-		return []sentence{{cause, lost.text}, {figure, jumpCauseText(d.Threat.Jump)}}
-	case verdict.Lost: // The group's present state follows under what.
-		return []sentence{lost}
-	default:
-		return []sentence{
-			lost, {cause, wordsFor(d.Cause).sentence(e)}, {figure, noProgressText(e)}, {figure, noCommitText(e)}, {figure, surgeText(e.Surge)},
-		}
-	}
-}
-
-// what returns the sentences that say what will happen to the group's records.
-func what(d *verdict.Decision) []sentence {
+// whatText says what will happen to the group's records, as far as the headline and the cause have not said it.
+func whatText(d *verdict.Decision) string {
 	t := &d.Threat
-	lowered := sentence{cause, loweredText(t.Lowered)}
 	switch d.Risk {
 	case verdict.Retention, verdict.RetentionUsed:
-		return []sentence{
-			{background, riskText(d)}, {background, byOffsetsText(t.Deletion)}, {background, expiryBesideText(t.Expiry)},
-			{cause, protectionText(t)}, {background, uncommittedText(d)}, lowered,
-		}
-	case verdict.OffsetsExpire, verdict.OffsetsExpired:
-		expiry := sentence{figure, expiryText(d)}
-		if d.Risk == verdict.OffsetsExpired {
-			expiry.importance = loss
-		}
-		return []sentence{
-			expiry, {background, expiryEffectText(d)}, {background, undatedText(t.Expiry)},
-			{background, deletionBesideText(t)}, lowered,
-		}
-	case verdict.Skipped:
-		return []sentence{{loss, jumpText(d)}, {background, endOfPageText(d)}, lowered}
-	default:
-		return []sentence{{background, riskText(d)}, lowered}
-	}
-}
-
-// riskText describes a risk that is neither an expiry nor a skip.
-func riskText(d *verdict.Decision) string {
-	t := &d.Threat
-	switch d.Risk {
-	case verdict.Retention:
-		return retentionText(t)
-	case verdict.RetentionUsed:
-		return usedText(t)
-	case verdict.Losing:
-		return losingText(t)
-	case verdict.Lost:
-		return pastLossText(d)
+		return sentences(deletionRiskText(d), byOffsetsText(t.Deletion), expiryBesideText(t.Expiry), protectionText(t), uncommittedText(d))
+	case verdict.OffsetsExpire:
+		return sentences(expiryText(d), ownCheckpointText(d), deletionBesideText(t), protectionBesideText(t))
+	case verdict.OffsetsExpired:
+		return sentences(expiredText(d), ownCheckpointText(d), protectionBesideText(t))
 	case verdict.Tombstones:
 		return "Compaction may remove tombstones that it has not read (delete.retention.ms), and it would then keep deleted keys." +
 			" A higher delete.retention.ms does not keep the tombstones that are already compacted."
 	case verdict.Failover:
-		return "An in-sync replica has deleted records that it has not read, and a leader change would lose them."
+		return "An in-sync replica has deleted records that the group has not read."
 	case verdict.Late:
 		return lateText(t)
 	case verdict.Unknown:
@@ -79,15 +38,71 @@ func riskText(d *verdict.Decision) string {
 	}
 }
 
+// headlineInFull returns the threat that a notification leaves to its headline, for the outputs that have none. It may be "".
+func headlineInFull(d *verdict.Decision) string {
+	switch t := &d.Threat; {
+	case d.Risk == verdict.Losing && t.NoLossExpected:
+		return belowLogStartText + "."
+	case d.Risk == verdict.Losing:
+		return belowLogStartText + ", and " + limitsText(t.Deletion) + " " + willOrMay(t) + " delete more of its unread records."
+	case d.Risk == verdict.OffsetsExpired && t.Deletion != nil:
+		return retentionText(t)
+	case !isPlainDeletion(d) || mayLoseNow(d):
+		return ""
+	case isInCause(d) || len(t.Lowered) > 0:
+		return "Retention " + willOrMay(t) + " delete its unread records."
+	}
+	return retentionText(&d.Threat)
+}
+
+// isPlainDeletion reports whether retention.ms will delete the group's records, with nothing to add to that.
+func isPlainDeletion(d *verdict.Decision) bool {
+	if d.Risk != verdict.Retention {
+		return false
+	}
+	deletion := d.Threat.Deletion
+	isByAgeAlone := deletion.Limits.Age >= 0 && deletion.Limits.Size < 0
+	namesOriginal := d.Threat.Extended && !d.Threat.ProtectedUntil.IsKnown() // The end of a protection says more.
+	return isByAgeAlone && deletion.Premise == verdict.NoPremise && deletion.TimestampFault == "" && !namesOriginal
+}
+
+// isInCause reports whether the sentence on the cause names the limit that deletes the records.
+func isInCause(d *verdict.Decision) bool { return limitClause(d) != "" }
+
+// limitClause returns the end of the sentence on the cause, if the limit is needed to see why that cause is a danger.
+func limitClause(d *verdict.Decision) string {
+	e := &d.Evidence
+	switch {
+	case !isPlainDeletion(d) || d.Threat.Extended:
+		return ""
+	case mayLoseNow(d) && (d.Cause == verdict.NoMembers || d.Cause == verdict.Stalled):
+		return limitsText(d.Threat.Deletion) + " may delete its unread records at any time"
+	case mayLoseNow(d) || len(d.Threat.Lowered) > 0 || e.Surge.Records > 0:
+		return ""
+	case d.Cause == verdict.Slow && e.Rates.CatchUp == 0 && e.Rates.Read < e.Rates.Written, d.Cause == verdict.Batch && !e.Rates.FallsBehind():
+		return "retention.ms is " + topicconfig.RetentionText(d.Threat.Deletion.Limits.Age)
+	}
+	return ""
+}
+
+// deletionRiskText describes a large lag, or a coming deletion of which the headline does not say enough.
+func deletionRiskText(d *verdict.Decision) string {
+	switch {
+	case d.Risk == verdict.RetentionUsed:
+		return usedText(&d.Threat)
+	case isInCause(d), isPlainDeletion(d) && !mayLoseNow(d):
+		return ""
+	}
+	return retentionText(&d.Threat)
+}
+
 func missingText(d *verdict.Decision) string {
 	reason := "(reason " + d.Threat.MissingReason + ")"
 	if d.Threat.MissingReason == forecast.BeyondEnd.String() && d.Evidence.Overshot {
-		return "Its committed offset was moved beyond the log end " + reason + ", so a consumer that starts may skip the records before that offset." +
-			" Before it starts, move it back with recover or the steps on its status page."
+		return "Its committed offset was moved beyond the log end " + reason + ", so a consumer that starts may skip the records before that offset."
 	}
 	if d.Threat.MissingReason == forecast.BeyondEnd.String() {
-		return "Its committed offset is beyond the log end " + reason + ", so a consumer that starts will skip the log or read all of it again." +
-			" Before it starts, reset it to a time with kafka-consumer-groups.sh --reset-offsets --to-datetime."
+		return "Its committed offset is beyond the log end " + reason + ", so a consumer that starts will skip the log or read all of it again."
 	}
 	if d.Paging == verdict.PageIsOpen {
 		return "Its forecast cannot be updated " + reason + ", so its time left may be wrong."
@@ -96,7 +111,7 @@ func missingText(d *verdict.Decision) string {
 		return "It is behind, and the size of the log is unknown " + reason + ", so retention.bytes could delete unread records with no page beforehand."
 	}
 	if d.Threat.MissingReason == forecast.NoCommit.String() && d.Evidence.HasMembers {
-		return "Its members have never committed an offset, although records arrive " + reason + ". It is unknown whether they read them."
+		return "Its members have never committed an offset, although records arrive " + reason + ", so they may not read them."
 	}
 	return "Without a forecast " + reason + ", retention could delete unread records with no page beforehand."
 }
@@ -151,15 +166,7 @@ func byOffsetsText(d *verdict.Deletion) string {
 	if !d.ByOffsets {
 		return ""
 	}
-	return "The size of the log is unknown, so that is estimated from its offsets."
-}
-
-// atMostText says that the deadline leaves out retention.bytes, or returns "". The rules look for "has at most that".
-func atMostText(d *verdict.Decision) string {
-	if !d.AtMost {
-		return ""
-	}
-	return "It has at most that long, because retention.bytes may delete sooner from a log of unknown size."
+	return "The log's size is estimated from offsets."
 }
 
 // usedText says how much of the retention the lag has used. That share says nothing about a group below the log start.
@@ -186,14 +193,6 @@ func lateText(t *verdict.Threat) string {
 	return "Its oldest unread record has waited for more than " + human.Words(t.WaitedOver) + ", and max_lag is " + limit + "."
 }
 
-// losingText describes a committed offset below the log start.
-func losingText(t *verdict.Threat) string {
-	if t.NoLossExpected {
-		return belowLogStartText + "."
-	}
-	return belowLogStartText + ", and " + limitsText(t.Deletion) + " " + willOrMay(t) + " delete more of its unread records."
-}
-
 // uncommittedText names the partitions without an offset, unless the sentence on the cause has done so.
 func uncommittedText(d *verdict.Decision) string {
 	if len(d.Threat.Uncommitted) == 0 || d.Cause == verdict.NeverCommitted {
@@ -213,41 +212,70 @@ func protectionText(t *verdict.Threat) string {
 
 func loweredText(lowered []plan.Lowering) (text string) {
 	for _, l := range lowered {
-		text = sentences(text, string(l.Key)+" was lowered from "+l.Key.Format(l.From)+" at "+minuteOf(l.At)+".")
+		change := l.Key.Format(l.From)
+		if l.Key.KeepsLess(l.To, l.From) { // The present value may be unknown.
+			change += " to " + l.Key.Format(l.To)
+		}
+		text = sentences(text, string(l.Key)+" was lowered from "+change+" at "+minuteOf(l.At)+".")
 	}
 	return text
 }
 
 // expiryBesideText mentions committed offsets that expire before a deletion, or soon after it.
 func expiryBesideText(e verdict.Expiry) string {
-	const despiteRaise = ", and a higher retention does not prevent that."
+	const despiteRaise = ", even with a longer retention."
 	switch {
 	case e.Order == verdict.ExpiresFirst && e.IsEstimate:
-		return "Its committed offsets may expire first" + despiteRaise
+		return "Its offsets may expire first" + despiteRaise
 	case e.Order == verdict.ExpiresFirst:
-		return "Its committed offsets expire first" + despiteRaise
+		return "Its offsets expire first" + despiteRaise
 	case e.Order == verdict.ExpiresSoonAfter:
-		return "Its committed offsets also expire soon" + despiteRaise
+		return "Its offsets also expire soon" + despiteRaise
 	}
 	return ""
 }
 
-// expiryText describes committed offsets that will expire or have expired.
+// expiryText describes committed offsets that will expire. An estimated expiry only "may" happen.
 func expiryText(d *verdict.Decision) string {
 	e := d.Threat.Expiry
-	if e.Restored {
-		return "Its committed offsets expire (offsets.retention.minutes), and protect then commits them again."
+	forgets, effect := "Kafka will forget its offsets", "it may skip records."
+	if from, isAhead := e.From.Get(); e.IsEstimate && isAhead {
+		forgets = "Kafka may forget its offsets from " + minuteOf(from) + " on"
+	} else if e.IsEstimate {
+		forgets = "Kafka may forget its offsets at any time"
 	}
-	if d.Risk == verdict.OffsetsExpired && d.Evidence.StartsAtEarliest {
-		return "Its committed offsets have expired, so it will read the whole log again."
+	if d.Evidence.StartsAtEarliest {
+		effect = "it would read the whole log again."
 	}
-	if d.Risk == verdict.OffsetsExpired && d.Evidence.HasMembers && d.Cause != verdict.Left {
-		return "Its members have no committed offset, so they skip " + unreadText(e) + " unless auto.offset.reset is earliest."
+	switch {
+	case e.Restored:
+		return restoredByProtect
+	case e.IsUndated:
+		effect += " There may be no page before that."
 	}
-	if d.Risk == verdict.OffsetsExpired {
-		return "Its committed offsets have expired, so a start now skips " + unreadText(e) + unlessEarliest
+	return forgets + ", whatever the retention, so " + effect
+}
+
+// expiredText describes committed offsets that have expired.
+func expiredText(d *verdict.Decision) string {
+	switch e := d.Threat.Expiry; {
+	case e.Restored:
+		return restoredByProtect
+	case d.Evidence.StartsAtEarliest:
+		return "Its offsets have expired, so it will read the whole log again."
+	case d.Evidence.HasMembers && d.Cause != verdict.Left:
+		return "Its members have no committed offset, so they skip " + unreadText(e) + unlessEarliest
+	default:
+		return "Its offsets have expired, so a start now skips " + unreadText(e) + unlessEarliest
 	}
-	return "Its committed offsets " + expiryWords(e) + " (offsets.retention.minutes), whatever the topic's retention."
+}
+
+// ownCheckpointText says that an expiry may not matter to a group that never joins.
+func ownCheckpointText(d *verdict.Decision) string {
+	if isSaid := checkpointAdvice(d).Text != ""; !d.Evidence.NeverJoined || isSaid {
+		return ""
+	}
+	return "A job that resumes from its own checkpoint misses only what retention deletes."
 }
 
 // unreadText names the records that a start skips after an expiry.
@@ -257,46 +285,6 @@ func unreadText(e verdict.Expiry) string {
 	}
 	rough := roughCount(e.Unread)
 	return "about " + rough + singularIfOne(rough, " record", " records")
-}
-
-// expiryEffectText says what a consumer does that starts after the expiry.
-func expiryEffectText(d *verdict.Decision) string {
-	var ofCheckpoint string
-	if d.Evidence.NeverJoined {
-		ofCheckpoint = "A job misses nothing if it is restored from its own checkpoint before retention deletes its records."
-	}
-	if d.Risk == verdict.OffsetsExpire && d.Evidence.StartsAtEarliest && !d.Threat.Expiry.Restored {
-		return "It will then read the whole log again."
-	}
-	isExplained := d.Risk == verdict.OffsetsExpired || d.Plan.Offsets == verdict.ResetOffsets || d.Threat.Expiry.Restored
-	if isExplained {
-		return ofCheckpoint
-	}
-	skipped := "what is written until it starts"
-	if d.Threat.Expiry.HasUnread {
-		skipped = "its unread records"
-	}
-	return sentences("It will then skip "+skipped+unlessEarliest, ofCheckpoint)
-}
-
-// undatedText says that a page may not follow the warning about an expiry.
-func undatedText(e verdict.Expiry) string {
-	if !e.IsUndated || e.Restored {
-		return ""
-	}
-	return "With no date for that, only a required group pages first."
-}
-
-// expiryWords returns the verb and the time of a coming expiry. An estimated expiry only "may" happen.
-func expiryWords(e verdict.Expiry) string {
-	from, isAhead := e.From.Get()
-	switch {
-	case !e.IsEstimate:
-		return "will expire"
-	case !isAhead:
-		return "may expire at any time"
-	}
-	return "may expire from " + minuteOf(from) + " on"
 }
 
 // deletionBesideText says that a group whose offsets expire is below the log start, or will soon lose unread records.
@@ -311,5 +299,13 @@ func deletionBesideText(t *verdict.Threat) string {
 	if t.Deletion.ByAge {
 		verb = "could"
 	}
-	return sentences("Its unread records "+verb+" also be deleted soon by "+limitsText(t.Deletion)+".", protectionText(t))
+	return "Its unread records " + verb + " also be deleted soon by " + limitsText(t.Deletion) + "."
+}
+
+// protectionBesideText is protectionText for a message about an expiry, which needs it only beside a deletion.
+func protectionBesideText(t *verdict.Threat) string {
+	if t.Deletion == nil {
+		return ""
+	}
+	return protectionText(t)
 }

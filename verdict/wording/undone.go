@@ -1,9 +1,9 @@
 package wording
 
 import (
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
-	"kafka-retention-exporter/verdict/plan"
 )
 
 // UndoneText says that the raises of some topics were undone, the last of them at some time, and what to do about it.
@@ -15,12 +15,15 @@ func undoneText(subject string, at model.Instant) string {
 	return subject + " was undone at " + minuteOf(at) + ", so make it where the topic is defined, as in Strimzi or Terraform."
 }
 
-// undoneInMessage returns the sentence for a raise that repeats one which was undone, and otherwise "". raise may be nil.
-func undoneInMessage(raise *plan.Raise) string {
-	if raise == nil || raise.UndoneAt == 0 {
-		return ""
+// undoneInMessage returns the sentence for raises that repeat some which were undone, and otherwise "".
+func undoneInMessage(d *verdict.Decision) string {
+	if s := d.Several; s != nil && s.Undone > 0 {
+		return undoneText("The last raise of "+human.Count(s.Undone, "topic"), s.UndoneAt)
 	}
-	return undoneText("The last raise", raise.UndoneAt)
+	if raise := d.Plan.Raise; raise != nil && raise.UndoneAt != 0 {
+		return undoneText("The last raise", raise.UndoneAt)
+	}
+	return ""
 }
 
 // undoneInPlan returns a caution if a plan repeats raises that were undone.

@@ -112,7 +112,7 @@ func TestEveryOutputHasTheWholeBackfill(t *testing.T) {
 			"/group?name=late":              {"Offsets 1,092 to 1,178<", "Offsets 1,179 to 1,483<", "rewound to offsets 1,484 to 1,999."},
 			"/api/v1/losses?group=late":     {`"deleted":{"from":1092,"to":1179,"records":87`, `"backfill":{"from":1092,"to":1484,"records":392`, `"growing":false`},
 			"/api/v1/losses":                {`"certain":{"from":1092,"to":1179,"records":87`, `"in_doubt":{"from":1179,"to":1484,"records":305},"doubt":"read_or_skipped"`},
-			"/api/v1/check":                 {`"backfill_records":392,"backfill_records_in_doubt":305`, "Up to 392 are gone so far."},
+			"/api/v1/check":                 {`"backfill_records":392,"backfill_records_in_doubt":305`, "or up to 392 if you count those that it may have skipped."},
 			"/group?name=upgraded":          {"Offsets 1,092 to 1,178<", "Offsets 1,179 to 1,699<", "until retention deletes them", "did not record how far it went"},
 			"/api/v1/losses?group=upgraded": {`"doubt":"rewind_unknown"`},
 		} {

@@ -203,7 +203,7 @@ func TestRecoveredPartitionDoesNotHideTheNextLoss(t *testing.T) {
 		return []forecast.Pair{recovered, pairForecast("g", "t", 1, now, time.Hour)}
 	}, func(get func(string) string) {
 		page := get("")
-		if got := verdictsOf(page); !slices.Equal(got, []string{"critical records lost next loss in 1h"}) || !strings.Contains(page, "Records were deleted before it read them.") {
+		if got := verdictsOf(page); !slices.Equal(got, []string{"critical records lost next loss in 1h"}) || !strings.Contains(page, "Kafka has deleted records that it had not read.") {
 			t.Errorf("verdicts %q in %s", got, page)
 		}
 	})

@@ -15,8 +15,10 @@ import (
 const (
 	// Recover begins the command that carries out a group's plan.
 	Recover = "kafka-retention-exporter recover "
-	// DoNotStart is part of each message about a group whose offsets must move. It leaves out the first letter, which may be a capital.
-	DoNotStart = "o not start or restart it until recover or its status page says so."
+	// DoNotStart is part of each message about a group whose offsets must move, or that can be rewound.
+	DoNotStart = "restart it until the command below says so."
+	// StillReadable is part of each message about skipped records that are in the log.
+	StillReadable = "Kafka still has"
 )
 
 var recoverCommand = regexp.MustCompile(Recover + `.*`)

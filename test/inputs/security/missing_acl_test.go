@@ -77,7 +77,7 @@ func degradations() []degradation {
 // unknownSizeAlert is the warning about the group that is behind on the topic with retention.bytes.
 const unknownSizeAlert = `verdict_alert{alert="ForecastMissing",consumergroup="readers",message="It has no forecast on this topic. ` +
 	`It is behind, and the size of the log is unknown (reason size_unreadable), so retention.bytes could delete unread records with no page beforehand. ` +
-	`The runbook of KafkaRetentionForecastMissing has the fix for each reason. If it is retired, delete it or set required: false instead.",` +
+	`The runbook of KafkaRetentionForecastMissing has the fix for each reason.",` +
 	`owner="",reason="size_unreadable",severity="warning",status="",topic="sized"}`
 
 // missingForecasts returns the sorted series that report the groups on the closed topic as without a forecast.

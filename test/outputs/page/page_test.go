@@ -122,7 +122,6 @@ func checkFirstScreen(t *testing.T, s *testServer) {
 
 // onStatusPage has the words with which the page refers to itself.
 var onStatusPage = strings.NewReplacer(
-	"If the deadline has passed, use the steps on its status page. Otherwise, start ", "Start ",
 	", which its status page lists", " in the list of recent losses",
 	"its status page", "the group's page",
 )

@@ -75,7 +75,7 @@ func TestAGroupsPageBeginsWithItsEarliestDeadlineAndTheCause(t *testing.T) {
 	b.wantTexts("#topics tbody .c-time", "critical records lost", "warning 46m left")
 	b.wantTexts("#cause .headline", "critical records lost on orders, next loss in 46m on payments")
 	beforePlan, _, hasPlan := strings.Cut(eval[string](b, visibleTextJS), "What to do")
-	if !hasPlan || !strings.Contains(beforePlan, "payments: It has no members.") {
+	if !hasPlan || !strings.Contains(beforePlan, "payments: It has no members") {
 		t.Errorf("want the cause and then the plan on the first screen; it begins with:\n%s", beforePlan)
 	}
 	b.open(s.url + "/")

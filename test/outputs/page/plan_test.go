@@ -46,7 +46,7 @@ func TestPlanOfTwoHundredTopicsFitsOnTheFirstScreen(t *testing.T) {
 	b.size(phoneWidth, phoneHeight)
 	b.open(s.url + path)
 	b.save("many-topics-phone", false)
-	if screen := eval[string](b, visibleTextJS); !strings.Contains(screen, "It has no members.") {
+	if screen := eval[string](b, visibleTextJS); !strings.Contains(screen, "has no members") {
 		t.Errorf("a phone's first screen lacks the cause; it has:\n%s", screen)
 	}
 	eval[bool](b, `[...document.querySelectorAll("#plan details")].every((d) => d.open = true)`)

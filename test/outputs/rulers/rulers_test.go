@@ -69,8 +69,8 @@ func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 	}
 	await(t, subjects, func() expected { // To the exporter, the commit of lost is a reset that skips records.
 		e := findings()
-		e.add("lost", "", "RecordsLost", "critical", ` Time left: .*\nIt may have skipped records .*4 offsets were deleted before it read them.* 88 records.*`+rewindSteps+backfillStep)
-		e.add("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*It jumped to the log end, past about 88 records.*`+rewindSteps)
+		e.add("lost", "", "RecordsLost", "critical", ` Time left: .*\nIt may have skipped records .*Do not restart it until .*has deleted 4 offsets that .* 88 records.*`+rewind)
+		e.add("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*Do not restart it until .* jumped past about 88 records.*`+rewind)
 		return e
 	})
 }
@@ -140,14 +140,11 @@ func (a alert) identity() identity {
 	return identity{strings.TrimPrefix(l["alertname"], "KafkaRetention"), l["severity"], l["owner"], l["kafka_cluster"], l["consumergroup"], l["topic"], l["partition"]}
 }
 
-// recoverStep matches the step that shows the plan for the group lost, up to the options of its command.
-const recoverStep = `\n\d\. Follow the plan on its status page.*\nkafka-retention-exporter recover '?lost'?`
+// runRecover matches the end of a message, up to the group of its command.
+const runRecover = `, run this and do what it says: kafka-retention-exporter recover `
 
-// rewindSteps matches the end of a message about a skip, which advises a rewind.
-const rewindSteps = `do not start or restart it until recover .*(\n.*)*` + recoverStep + ` --rewind .*`
-
-// backfillStep matches the last step of a message about deleted records.
-const backfillStep = `\n\d\. Backfill the deleted offsets, which its status page lists\..*`
+// rewind matches the end of a message about the skip of the group lost.
+const rewind = runRecover + `'lost' --rewind .*`
 
 // expected maps all alerts that must fire to a regular expression for the description.
 type expected map[identity]string
@@ -163,16 +160,17 @@ func (e expected) add(group, owner, name, severity, text string) {
 // incident has two groups that are about to lose records, and one that has. The lag of a group is info once it has paged for two minutes.
 func incident(used string) expected {
 	const twoHours = ` Time left: (1h 5\dm|2h|2h \dm)\.\nIt has st.* `
-	const fix = `.*\n1\. Raise the retention to .*\nkafka-configs.sh .* orders --add-config 'retention.ms=\d+'\n2\. .*Otherwise, start its consumers.*`
-	const reset = `.*Do not start or restart it until recover .*\n1\. .*\nkafka-configs.sh .*` + recoverStep + ` --from=http://\S+ --kafka.brokers=.*`
+	const fix = `.*Start its consumers before the deadline.* After the deadline, or to buy time with a longer retention` + runRecover + `.*`
+	const reset = runRecover + `'lost' --from=http://\S+ --kafka.brokers=.*`
+	const doNotStart = `.* Do not start or restart it until the command below says so\. `
 	e := findings()
 	for _, g := range []struct{ name, owner, highest, lag string }{{"stopped", "", "critical", "info"}, {"muted", "team-orders", "warning", "warning"}} {
 		e.add(g.name, g.owner, "HalfUsed", g.lag, twoHours+"Its lag has used over "+used+fix)
-		e.add(g.name, g.owner, "LossPredicted", g.highest, twoHours+`Its unread records will reach retention.ms \(1d\), and may be deleted`+fix)
+		e.add(g.name, g.owner, "LossPredicted", g.highest, twoHours+"and may lose records of this topic"+fix)
 	}
-	// Its first sentences change with the time for which it has stalled, so only its steps are fixed.
-	e.add("lost", "", "HalfUsed", "info", ".*\n"+reset+`\n3\. If it is retired.*`)
-	e.add("lost", "", "RecordsLost", "critical", ".*\nIt has lost records of this topic.* 4 offsets were deleted before it read them \\(so far\\)"+reset+backfillStep)
+	// Its first sentences change with the time for which it has stalled, so only its prohibition and its command are fixed.
+	e.add("lost", "", "HalfUsed", "info", ".*\n"+doNotStart+".*"+reset)
+	e.add("lost", "", "RecordsLost", "critical", ".*\nIt has lost records of this topic"+doNotStart+".*has deleted 4 offsets that .*"+reset)
 	return e
 }
 

@@ -183,7 +183,7 @@ func TestCheckCountsAnExtendedTopicByItsOriginalRetention(t *testing.T) {
 		if text := fmt.Sprint(soon.Findings); strings.Contains(text, "retention_short") {
 			t.Errorf("check suggests a change that ends the extension: %s", text)
 		}
-		b.check("", answers.ExitRisk, 0, "It is protected until", "original time")
+		b.check("", answers.ExitRisk, 0, "is protected until", "original time")
 
 		b.setRetention("86400000")
 		b.run(2)

@@ -125,7 +125,7 @@ func returnsUnseen(s *stage) {
 		billing.joinOr(kgo.NewOffset().AtEnd())
 		s.await("the consumer commits", func() bool { return !billing.expired() })
 	})
-	s.awaitAlert(match{name: "RecordsLost", severity: "critical", topic: orders.name, saying: "can still be read"})
+	s.awaitAlert(match{name: "RecordsLost", severity: "critical", topic: orders.name, saying: harness.StillReadable})
 	s.sleepUntil(115) // the first raise alone would have deleted at 100 s
 	rereadSkipped(billing, stoppedAt)
 }

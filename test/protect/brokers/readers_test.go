@@ -104,7 +104,7 @@ func noOffsetOnOnePartition(s *stage) {
 	if offsets := billing.committed(); len(offsets) != 1 || offsets[0].At != 5 {
 		s.t.Fatalf("the offsets are %+v, want one on partition 0", offsets)
 	}
-	s.wantAlertBy(pageBy, match{name: "LossPredicted", severity: "critical", saying: "It has no committed offset on partition 1"})
+	s.wantAlertBy(pageBy, match{name: "LossPredicted", severity: "critical", saying: "has no committed offset on partition 1"})
 	billing.join()
 	wantQuietRecovery(billing)
 }
@@ -122,7 +122,7 @@ func hangsOnFewRecords(s *stage) {
 	orders.write(0, 10)
 	orders.awaitRaise()
 	s.sleepUntil(quietReturnsAt)
-	s.wantAlertBy(pageBy, match{name: "LossPredicted", severity: "critical", saying: "Its members do not commit"})
+	s.wantAlertBy(pageBy, match{name: "LossPredicted", severity: "critical", saying: "members do not commit"})
 	billing.rate.Store(fullSpeed)
 	wantQuietRecovery(billing)
 }

@@ -18,7 +18,7 @@ func manyTopicsLoseRecords(s *scene) {
 	s.describeTopics(200, 1)
 	s.readWhileWatched().stop()
 	witness := s.writeDyingBacklog(time.Now().Add(30 * time.Second))
-	command := s.awaitRecoverCommand("offsets were deleted")
+	command := s.awaitRecoverCommand("Kafka has deleted")
 
 	s.execute(command).wantStart()
 	s.execute(command).wantStart().wantWrites()
@@ -58,7 +58,7 @@ func membersWereStuck(pause func(*scene)) func(*scene) {
 		s.writeBacklog()
 		s.await("a later commit of another group expires", func() bool { return len(commitsOn(s.kafka, laterGroup)) == 0 })
 		s.losePartOfBacklog()
-		command := s.awaitRecoverCommand("offsets were deleted")
+		command := s.awaitRecoverCommand("Kafka has deleted")
 
 		before := s.commits()
 		s.execute(command).want(stepsRemain, "has members", "Stop its consumers").wantNoStart()
@@ -99,7 +99,7 @@ func statusPageCuresTwoTopics(s *scene) {
 	s.describeTopics(2, 2)
 	s.readWhileWatched().stop()
 	witness := s.writeDyingBacklog(time.Now().Add(15 * time.Second))
-	s.awaitRecoverCommand("offsets were deleted")
+	s.awaitRecoverCommand("Kafka has deleted")
 
 	s.followStatusPage()
 	s.wantRaised(true)
@@ -117,7 +117,7 @@ func statusPageCuresProtectAtItsCap(s *scene) {
 	s.readWhileWatched().stop()
 	witness := s.writeDyingBacklog(time.Now().Add(20 * time.Second))
 	s.await("protect raises to its cap", func() bool { return s.retentions()[orders.name] > orders.retention+headroom-time.Second })
-	s.awaitRecoverCommand("offsets were deleted")
+	s.awaitRecoverCommand("Kafka has deleted")
 
 	s.followStatusPage()
 	if kept := s.retentions()[orders.name]; kept <= orders.retention+headroom {

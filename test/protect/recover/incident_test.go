@@ -70,7 +70,7 @@ func (s *scene) stopAndLose() (command string) {
 	s.readWhileWatched().stop()
 	s.writeBacklog()
 	s.losePartOfBacklog()
-	command = s.awaitRecoverCommand("offsets were deleted")
+	command = s.awaitRecoverCommand("Kafka has deleted")
 	s.awaitPolls(settlePolls)
 	return command
 }

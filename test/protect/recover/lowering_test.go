@@ -97,7 +97,7 @@ func (s *quietScene) stopOn(topics int, partitions int32) {
 func (s *quietScene) alertAndRaise() {
 	s.due = time.Now().Add(oldLifetime)
 	s.write(s.topics[:1], oldRecords, func(int) time.Time { return s.due.Add(-oldRetention) })
-	s.awaitMessage(s.topics[0].name)
+	s.awaitMessage("lose records")
 	s.awaitPolls(2)
 	for _, l := range s.topics {
 		s.setRetention(l.name, raisedRetention)

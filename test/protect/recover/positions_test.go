@@ -28,7 +28,7 @@ func assignedConsumerSkipsAfterExpiry(s *scene) {
 	if first := skipper.received()[only][0]; first < firstUnread+backlogRecords {
 		s.t.Fatalf("invalid scene: the consumer has read from %d on", first)
 	}
-	s.awaitMessage("may have skipped", "Its offsets had reached their expiry.")
+	s.awaitMessage("may have skipped", "After its offsets expired")
 	skipper.stop()
 
 	s.execute(s.command() + " --rewind").wantStart().wantWrites(commit)

@@ -152,7 +152,7 @@ func (s *scene) stopBesideOlderRecords() (command string, uncommitted harness.Pa
 	s.awaitPolls(2)
 	s.writeBacklog()
 	s.losePartOfBacklog()
-	command = s.awaitRecoverCommand("offsets were deleted")
+	command = s.awaitRecoverCommand("Kafka has deleted")
 	s.awaitPolls(settlePolls)
 	return command, harness.Partition{Topic: s.topics[0].name}
 }

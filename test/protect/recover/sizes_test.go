@@ -44,7 +44,7 @@ func sizesAreDenied(s *scene) {
 	reader.stop()
 	partition, committed := harness.Partition{Topic: name}, s.commits().offsets()
 	s.awaitMetrics("the group pages", func(metrics string) bool {
-		return containsLine(metrics, "kafka_retention_verdict_alert{", `alert="LossPredicted"`, `severity="critical"`, "estimated from its offsets")
+		return containsLine(metrics, "kafka_retention_verdict_alert{", `alert="LossPredicted"`, `severity="critical"`, "estimated from offsets")
 	})
 	if start := s.logStarts(s.topics...)[partition]; start > committed[partition] {
 		s.t.Fatalf("the page came after the loss: the log starts at %d, and the group is at %d", start, committed[partition])

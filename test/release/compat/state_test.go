@@ -83,10 +83,10 @@ func dropStoredResets(saved map[string]any) {
 // anything stands for a value that may have changed.
 type anything struct{}
 
-// TestSavedPageAndRaiseAreServed starts an exporter with a released state file while the groups cannot be listed.
-func TestSavedPageAndRaiseAreServed(t *testing.T) {
+// metricsAfterUpgrade starts an exporter with a released state file while the groups cannot be listed, and returns its metrics.
+func metricsAfterUpgrade(t *testing.T, release string) (page string) {
 	file := filepath.Join(t.TempDir(), "state")
-	must(t, os.WriteFile(file, read(t, releases.Numbered("0.3.0").File("state")), 0o600))
+	must(t, os.WriteFile(file, read(t, releases.Numbered(release).File("state")), 0o600))
 	loaded, _, err := statefile.Load(file)
 	must(t, err)
 	clock := func() time.Time { return time.UnixMilli(int64(loaded.Predictor.At)) }
@@ -98,16 +98,49 @@ func TestSavedPageAndRaiseAreServed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		go r.Run(t.Context())
 		synctest.Wait()
-		page := get(handler, "/metrics").Body.String()
-		for _, want := range []string{
-			`alert="LossPredicted",consumergroup="billing",message="It has stalled.* --add-config 'retention.ms=\d+'".*severity="critical"`,
-			`alert="Raised",.*message="Its retention.ms was raised from 1h to 1h 10m`,
-		} {
-			if !regexp.MustCompile(want).MatchString(page) {
-				t.Errorf("no series matches %s in:\n%s", want, page)
+		page = get(handler, "/metrics").Body.String()
+	})
+	return page
+}
+
+func TestSavedPageAndRaiseAreServed(t *testing.T) {
+	page := metricsAfterUpgrade(t, "0.3.0")
+	for _, want := range []string{
+		`alert="LossPredicted",consumergroup="billing",message="It has stalled[^.]*\. Open its status page, which has the cause and the steps\.".*severity="critical"`,
+		`alert="Raised",.*message="Its retention.ms was raised from 1h to 1h 10m`,
+	} {
+		if !regexp.MustCompile(want).MatchString(page) {
+			t.Errorf("no series matches %s in:\n%s", want, page)
+		}
+	}
+}
+
+// The file has no notification, so each message sends the reader to the status page, after any prohibition in the saved advice.
+func TestAnUpgradeKeepsEveryPage(t *testing.T) {
+	const release = "0.15.0"
+	loaded, _, err := statefile.Load(releases.Numbered(release).File("state"))
+	must(t, err)
+	served, pages := metricsAfterUpgrade(t, release), 0
+	for _, v := range new(verdict.Judge).Restore(loaded.Verdicts) {
+		for _, a := range v.Alerts {
+			ending := "Open its status page, which has the cause and the steps."
+			if strings.Contains(a.Decision.Saved.Advice, "not start or restart") {
+				ending = "Do not start or restart it until its status page says so. That page has the cause and the steps."
+			}
+			message := `It [^."]*this topic[^."]*\. (This concerns \d+ topics?\. )?([^."]* has at most that [^"]*\. )?` + regexp.QuoteMeta(ending)
+			series := fmt.Sprintf(`alert=%q,consumergroup=%q,message="%s",.*severity="(\w+)"`, a.Name, v.Group, message)
+			found := regexp.MustCompile(series).FindAllStringSubmatch(served, -1)
+			if len(found) == 0 && a.Name != verdict.ForecastMissing { // A poll ends that alert, or raises it anew.
+				t.Errorf("no series matches %s in:\n%s", series, served)
+			}
+			if slices.ContainsFunc(found, func(match []string) bool { return match[len(match)-1] == "critical" }) {
+				pages++
 			}
 		}
-	})
+	}
+	if want := strings.Count(fmt.Sprintf("%s", loaded.Verdicts), `"s":"critical"`); want == 0 || pages < want {
+		t.Errorf("the file has %d pages, and the exporter serves %d", want, pages)
+	}
 }
 
 // unlisted is the cluster of a state file, whose groups and topic configs cannot be read.

@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // A message keeps a rate until the measured one differs by a fifth, and shows two digits of it. rateSlack is the factor
@@ -37,6 +38,8 @@ type claim struct {
 var (
 	readsFaster = regexp.MustCompile(`reads ([\d.,]+) records? each second while ([\d.,]+) (?:is|are) written`)
 	surgedTo    = regexp.MustCompile(`surged to ([\d.,]+) records`)
+	// partOfSurge has the two rates in the opposite order.
+	partOfSurge = regexp.MustCompile(`surged to ([\d.,]+) records[^,]*, and the group reads ([\d.,]+) of them`)
 )
 
 // claimKinds has each kind of figure that a message can state, and its check.
@@ -50,19 +53,22 @@ var claimKinds = []struct {
 	{regexp.MustCompile(`reads ([\d.,]+) of the ([\d.,]+) records? written`), (*claim).checkRates},
 	{readsFaster, (*claim).checkRates},
 	{regexp.MustCompile(`reads ([\d.,]+) records? each second, and is catching up, which takes (?:about (\d+ \w+)|a few minutes)`), (*claim).checkCatchingUp},
-	{regexp.MustCompile(`Speed up`), (*claim).checkTooSlow},
+	{regexp.MustCompile(`[Ss]peed up`), (*claim).checkTooSlow},
 	{surgedTo, (*claim).checkSurge},
+	{partOfSurge, (*claim).checkPartOfSurge},
 	{regexp.MustCompile(`To buy (about|at least) (\d+ \w+)`), (*claim).checkTimeBought},
 	{regexp.MustCompile(`retention\.ms=\d+,retention\.bytes=\d+`), (*claim).checkBothBind},
 	{regexp.MustCompile(`about ([\d.]+) (\w+) more disk`), (*claim).checkDisk},
 	{regexp.MustCompile(`lag has used (over|nearly) (\d+)%`), (*claim).checkUsed},
-	{regexp.MustCompile(`(About )?([\d,]+) offsets? (?:were|was) deleted before it read`), (*claim).checkDeleted},
+	{regexp.MustCompile(`has deleted (about )?([\d,]+) offsets? that (?:it|the group) had not read`), (*claim).checkDeleted},
 	{regexp.MustCompile(`past (about )([\d,]+) record`), (*claim).checkSkipped},
 	{regexp.MustCompile(`(?:past|and) up to ([\d,]+) record`), (*claim).checkSkippedAtMost},
 	{regexp.MustCompile(`(retention\.\w+) was lowered from .*? at (.{16}) UTC`), (*claim).checkLowered},
 	{regexp.MustCompile(`has waited for more than (\d+ \w+)`), (*claim).checkWaited},
 	{regexp.MustCompile(`(?:start now skips|they skip) about ([\d,]+) record`), (*claim).checkSkipsAtStart},
-	{regexp.MustCompile(`moved past the gap`), (*claim).checkPastTheGap},
+	{regexp.MustCompile(`moved past the gap|now reads on`), (*claim).checkPastTheGap},
+	{regexp.MustCompile(`now reads on|its running consumers`), (*claim).checkRuns},
+	{regexp.MustCompile(`(?:retention\.ms is|retention\.ms was lowered from [^.]*? to) (\d\w*(?: \d+[a-z]+)*)`), (*claim).checkRetention},
 }
 
 // claimsIn returns the phrases of a message that state a figure.
@@ -204,6 +210,28 @@ func (c *claim) checkRates() error {
 	return nil
 }
 
+func (c *claim) checkPartOfSurge() error {
+	swapped := *c
+	swapped.values = []string{c.values[1], c.values[0]}
+	return swapped.checkRates()
+}
+
+// checkRuns requires that a consumer of the group runs, or has moved an offset so lately that no poll can tell.
+func (c *claim) checkRuns() error {
+	runs := func(other *sim.Consumer) bool { return other.Group == c.consumer.Group && other.Running }
+	if slices.ContainsFunc(c.cluster.Consumers, runs) || c.hasMovedSince(c.cluster.Now.Add(-TimeToNotice)) {
+		return nil
+	}
+	return errors.New("no consumer runs")
+}
+
+func (c *claim) checkRetention() error {
+	if present := topicconfig.RetentionText(c.consumer.Topic.Partitions[0].Log.Settings().RetentionMs); c.values[0] != present {
+		return fmt.Errorf("retention.ms is %s", present)
+	}
+	return nil
+}
+
 func (c *claim) checkCatchingUp() error {
 	holdsOn := func(partitions []int) bool {
 		backlog := c.backlog(partitions)
@@ -291,7 +319,7 @@ func (c *claim) checkUsed() error {
 		return nil // The lag may be that of a tool's commit, which the job has ignored or overwritten.
 	}
 	slack := 0.03
-	if strings.Contains(c.text.What, "estimated from its offsets") {
+	if strings.Contains(c.text.What, "estimated from offsets") {
 		slack = 0.15 // The unread records may be smaller than the others.
 	}
 	used, stated := 0.0, Number(c.values[1])/100
@@ -336,7 +364,7 @@ func (c *claim) checkDeleted() error {
 		return nil
 	}
 	// No poll counts what a topic gets before it is deleted during a downtime of the exporter, and the message says so.
-	if mayLackRecords := len(c.firstPolls) > 1 && strings.Contains(c.text.What+c.text.Why, "after its last poll"); mayLackRecords && Number(c.values[1]) <= float64(total) {
+	if mayLackRecords := len(c.firstPolls) > 1 && strings.Contains(c.text.What+c.text.Why, "after the exporter's last poll"); mayLackRecords && Number(c.values[1]) <= float64(total) {
 		return nil
 	}
 	if stated := model.Offset(Number(c.values[1])); total-c.deletedInDoubt() <= stated && stated <= total {

@@ -1,9 +1,9 @@
 package judges
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
-	"strings"
 
 	"kafka-retention-exporter/verdict"
 )
@@ -34,27 +34,13 @@ func ServedAlerts(verdicts []verdict.Verdict, incidents verdict.Incidents) (serv
 
 var (
 	// headlineOfSeveral is what the rules of every release make a title of, and the count that later ones add.
-	headlineOfSeveral = regexp.MustCompile(`^It [^.]*this topic[^.]*\. (Do not start [^.]*\. )?This concerns [1-9][\d,]* topics?\. `)
-	commandOfTopic    = regexp.MustCompile(`--topic|--entity-name|--input-topic`)
+	headlineOfSeveral = regexp.MustCompile(`^It [^.]*this topic[^.]*\. This concerns [1-9][\d,]* topics?\. `)
 )
 
 // CheckGroupMessage checks the message of an alert about a whole group.
 func CheckGroupMessage(a *verdict.Alert, message string) error {
-	switch {
-	case !headlineOfSeveral.MatchString(message):
+	if !headlineOfSeveral.MatchString(message) {
 		return fmt.Errorf("a message about a group lacks its headline or its count: %s", message)
-	case commandOfTopic.MatchString(message):
-		return fmt.Errorf("a message about a group has a command for one topic: %s", message)
-	case a.Decision.Plan.InGroup.Any() && !leadsWithRecover(message):
-		return fmt.Errorf("a message about a group does not lead with recover: %s", message)
 	}
-	if err := CheckReadsInOrder(message); err != nil {
-		return err
-	}
-	return CheckFitsWithLongNames(a)
-}
-
-func leadsWithRecover(message string) bool {
-	untilSecondStep, _, _ := strings.Cut(message, "\n2. ")
-	return strings.Contains(untilSecondStep, "kafka-retention-exporter recover ")
+	return errors.Join(CheckNotification(a, message), CheckFitsWithLongNames(a))
 }

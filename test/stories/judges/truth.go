@@ -121,7 +121,9 @@ func (t *TruthCheck) CheckPoll(r *engine.Result) {
 			// ToSave leaves out whether a page follows. That can change in a kept message, whose figures stay as old as they are.
 			text := wording.ToSave(a.Decision)
 			if a.Decision.Threat.Expiry.Unread > 0 { // ToSave leaves out this figure too.
-				text.What = wording.Of(a.Decision).What
+				withCount := *a.Decision
+				withCount.Paging = verdict.PagingUnstated
+				text.What = wording.Of(&withCount).What
 			}
 			if m == nil || m.text != text {
 				m = &checkedMessage{text: text, claims: claimsIn(text)}
@@ -300,7 +302,7 @@ func (f statedTimeLeft) longestAllowed(left model.Millis, byTime, bySize float64
 const TimeToNotice = 20 * sim.Minute
 
 // conditionalWords mark a message whose time left assumes the worst.
-var conditionalWords = []string{"If it reads no more", "may expire", "may be a", "may remove", "protect", "rate is not known", "stale"}
+var conditionalWords = []string{"If it reads no more", "may expire", "may forget", "may be a", "may remove", "protect", "rate is not known", "stale"}
 
 // noteForecast remembers the time left of each new message, and then once an hour. HalfUsed shows the time left of the
 // verdict v.
@@ -320,7 +322,7 @@ func (t *TruthCheck) noteForecast(key alertKey, m *checkedMessage, a *verdict.Al
 		prose += wording.Of(v.Decision).What
 	}
 	// The manual says that a fast clock, or a tool that has moved the group forward, makes an estimated expiry late.
-	misledEstimate := strings.Contains(prose, "may expire") && (c.Topic.Delay < 0 || c.Missed > 0)
+	misledEstimate := (strings.Contains(prose, "may expire") || strings.Contains(prose, "may forget")) && (c.Topic.Delay < 0 || c.Missed > 0)
 	if readsSomePartitions := len(t.Facts[c].own()) < len(c.Topic.Partitions); readsSomePartitions || misledEstimate {
 		return
 	}

@@ -183,7 +183,7 @@ func (t *transcript) addResult(r *engine.Result) {
 		s := statement{string(a.Severity), wording.Message(a.Decision, shell.NoLogin)}
 		if s != t.said[subject] {
 			t.Fail(judges.CheckFitsWithLongNames(a.Alert))
-			t.Fail(judges.CheckReadsInOrder(s.message))
+			t.Fail(judges.CheckNotification(a.Alert, s.message))
 		}
 		say(subject, s, func() string { return timeLeft(*a.Alert, t.cluster.Now) })
 	}

@@ -175,7 +175,7 @@ func (r *companyRun) judgePoll(result *engine.Result) {
 			r.hasWarned = true
 			if r.answersWarnings && r.isWorkingTime(now) {
 				g.answered = true
-				r.answer(g, wording.Message(v.Alerts[0].Decision, shell.NeedsLogin))
+				r.answer(g, v.Alerts[0].Decision)
 			}
 		}
 	}
@@ -249,9 +249,11 @@ var raisedAge = regexp.MustCompile(`retention\.ms=\d+`)
 
 var asksToDelete = regexp.MustCompile(`delete (it|them)`)
 
-// answer does what the message of a warning says, as it is sent for a cluster with a login. The team knows which groups it needs and when its jobs run, but takes no
-// step that the advice does not name.
-func (r *companyRun) answer(g *watchedGroup, advice string) {
+// answer does what a warning says. The team knows which groups it needs and when its jobs run. Where a start is of no use, it opens
+// the warning's link. It takes no step that neither names.
+func (r *companyRun) answer(g *watchedGroup, d *verdict.Decision) {
+	message, onPage := wording.Message(d, shell.NeedsLogin), wording.OnStatusPage(d)
+	advice := strings.Join([]string{onPage.Advice, onPage.Notes, onPage.Command}, " ")
 	s, raise := r.story, raisedAge.FindString(advice)
 	isUnused := !g.role.isNeeded() && s.Elapsed() >= g.unusedFrom
 	waitsForItsRun := g.period > 0 && s.Elapsed()-g.lastRanAt <= g.period
@@ -268,7 +270,7 @@ func (r *companyRun) answer(g *watchedGroup, advice string) {
 		command = "offsets.retention " + judges.Clock(2*s.OffsetsRetention)
 	case waitsForItsRun && raise != "":
 		command = "topic orders " + raise
-	case waitsForItsRun || !asksToMend.MatchString(advice) && !strings.Contains(advice, "until recover or its status page says so"):
+	case waitsForItsRun || !asksToMend.MatchString(message) && !strings.Contains(message, judges.RecoverCommand):
 		return
 	case g.period > 0:
 		command = "batch " + g.name + " " + judges.Clock(g.period)

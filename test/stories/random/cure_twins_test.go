@@ -96,7 +96,7 @@ func newCureRun(script *cureScript) *cureRun {
 	s := player.New()
 	r := &cureRun{cureScript: script, story: s, firstEnds: map[*sim.Partition]model.Offset{}}
 	r.operator = &operator{story: s, curedSpeed: 1e6, rewinds: 1, readsRunbook: true, onStep: func() {}, onPlan: r.notePlan, onStart: r.checkStart}
-	r.operator.prefersPage = r.oneIn(2)
+	r.operator.prefersPage, r.operator.onlyStarts = r.oneIn(2), len(script.cluster)%2 == 0
 	r.operator.stepTime = func() model.Millis { return r.moment(10*sim.Second, 5*sim.Minute) }
 	// The other tests judge the alerts. Their judge takes no change of auto.offset.reset into account.
 	s.Exporter.AlertsUnchecked, s.Out.OmitsMessages = true, true
@@ -135,7 +135,7 @@ func (r *cureRun) cure(w way) error {
 		case byStatusPage:
 			o.followPage()
 		case byRecover:
-			o.runRecover(recovery.Options{Group: "billing"}, false)
+			o.runRecover(recovery.Options{Group: "billing"})
 		}
 		if !o.hasStarted && !o.isHeld { // No text has said anything about a start, so it does what the twin does.
 			o.start()

@@ -97,6 +97,7 @@ func newObeyedRun(seed uint64) (r *obeyedRun, err error) {
 		r.drawSmallCap()
 	}
 	r.operator.prefersPage = r.oneIn(2) || r.operator.rewinds < 1
+	r.operator.onlyStarts = seed%5 < 2
 	r.operator.stepTime = func() model.Millis { return r.moment(10*sim.Second, 5*sim.Minute) }
 	return r, nil
 }

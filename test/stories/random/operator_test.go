@@ -31,8 +31,10 @@ type operator struct {
 	rewinds float64
 	// readsRunbook is set if it follows the runbook's steps for a job with a checkpoint when a text says so.
 	readsRunbook bool
-	// prefersPage is set if it opens the status page where a message offers both that and recover.
+	// prefersPage is set if it opens the notification's link in place of running recover.
 	prefersPage bool
+	// onlyStarts is set if it buys no time while a notification says that a start is still safe.
+	onlyStarts bool
 	// These are called before each step, before each command of a plan, and before it starts or mends the consumers.
 	onStep, onPlan, onStart func()
 
@@ -52,12 +54,13 @@ type operator struct {
 const patience = 8
 
 var (
-	asksToMend    = regexp.MustCompile(`(?i)start (its|the) consumer|find out why|speed up|check that its consumers|run it sooner|let each run`)
+	asksToMend    = regexp.MustCompile(`(?i)start (its|the) (consumer|Spark)|start consumers|find out why|speed up|check that its consumers|run it sooner|let each run`)
 	asksToStop    = regexp.MustCompile(`(?i)\bstop (its|the) (consumers|group)`)
-	stepNumber    = regexp.MustCompile(`\n\d+\. `)
-	warnsOfHigher = regexp.MustCompile(`already higher|if it is lower`)
-	firstTool     = regexp.MustCompile(`kafka-[\w-]+\.sh --|kafka-retention-exporter recover `)
-	sendsOn       = regexp.MustCompile(`(steps are|command is) on its status page|If its status page says|so see its status page`)
+	warnsOfHigher = regexp.MustCompile(`already higher`)
+	prohibits     = regexp.MustCompile(`Do not (start or )?restart it until`)
+	sendsOn       = regexp.MustCompile(`has the cause and the steps|so see its status page|follow its status page before you start`)
+	// occasionOfRecover captures the clause that says when or why to run the command.
+	occasionOfRecover = regexp.MustCompile(`\. ((?:[^.]|\.\S)*), run this and do what it says`)
 )
 
 // watch takes in a poll, and begins to work if there is a new notification. Only a page makes it look at the phone.
@@ -113,41 +116,48 @@ func (o *operator) logStep(text string) {
 	o.story.Out.Judge.ForgetForecasts()
 }
 
-// follow takes the steps of a notification.
+// follow does what a notification says. Where that offers a raise beside a start in time, the operator may take either.
 func (o *operator) follow(n *notification) {
 	o.story.Out.Addf("the operator reads the notification of %s about %s: %s", judges.Clock(n.at), n.topic, judges.Shorten.Replace(n.text))
-	if strings.Contains(n.text, "If it has read its backlog") && (!o.hasSkipped() || o.rewinds == 0) {
+	prose, arguments, hasCommand := strings.Cut(n.text, judges.RecoverCommand)
+	command, occasion := judges.RecoverCommand+arguments, ""
+	if hasCommand {
+		occasion = occasionOfRecover.FindStringSubmatch(prose)[1]
+	}
+	if strings.Contains(prose, "Leave out --rewind if") && (!o.hasSkipped() || o.rewinds == 0) {
+		command = strings.Replace(command, " --rewind", "", 1)
+	} else if strings.Contains(command, " --rewind") && !o.rewindApplies(occasion) {
 		return
 	}
-	o.hasStarted = false
-	o.isHeld = strings.Contains(strings.ToLower(n.text), "do not start")
-	for _, step := range stepNumber.Split(n.text, -1) {
-		note, command := step, ""
-		if at := firstTool.FindStringIndex(step); at != nil {
-			note, command = step[:at[0]], step[at[0]:]
-		}
-		switch {
-		case strings.HasPrefix(command, "kafka-retention-exporter"):
-			o.followPlan(note, command)
-		case command != "":
-			o.wait(o.stepTime())
-			o.run(note, command)
-		case sendsOn.MatchString(note):
+	o.hasStarted, o.isHeld = false, prohibits.MatchString(prose)
+	mayOnlyStart := strings.HasPrefix(occasion, "After the deadline, or") && o.onlyStarts
+	switch {
+	case hasCommand && !mayOnlyStart:
+		o.followPlan(command)
+	case sendsOn.MatchString(prose):
+		o.followPage()
+	case asksToMend.MatchString(prose):
+		o.wait(o.stepTime())
+		switch isLate := strings.Contains(prose, "After the deadline") && o.story.Now >= n.deadline; {
+		case isLate && hasCommand:
+			o.followPlan(command)
+		case isLate:
 			o.followPage()
-		case asksToMend.MatchString(note) && !o.hasStarted:
-			o.mend(note, n.deadline)
+		case !o.isHeld:
+			o.start()
 		}
 	}
 }
 
-// mend takes the step of a message that removes the cause.
-func (o *operator) mend(note string, deadline model.Instant) {
-	o.wait(o.stepTime())
-	if isLate := strings.Contains(note, "If the deadline has passed") && o.story.Now >= deadline; isLate {
-		o.followPage()
-	} else if !o.isHeld {
-		o.start()
+// rewindApplies reports whether the operator takes a rewind with that condition.
+func (o *operator) rewindApplies(condition string) bool {
+	switch {
+	case o.rewinds == 0:
+		return false
+	case strings.Contains(condition, "auto.offset.reset is earliest"):
+		return o.autoOffsetReset() != plan.Earliest
 	}
+	return o.hasSkipped() // The consumers' logs show that.
 }
 
 // start starts, repairs or speeds up the consumers.
@@ -169,8 +179,8 @@ func (o *operator) stop() {
 	}
 }
 
-// followPlan takes the step of a message that offers the status page and recover.
-func (o *operator) followPlan(note, command string) {
+// followPlan runs the command of a message, or opens the status page in its place.
+func (o *operator) followPlan(command string) {
 	if o.prefersPage {
 		o.followPage()
 		return
@@ -183,16 +193,16 @@ func (o *operator) followPlan(note, command string) {
 	options, err := player.RecoverOptions(calls[0][2:])
 	o.story.Out.Fail(err)
 	o.wait(o.stepTime()) // It reads the dry run first.
-	o.runRecover(options, strings.Contains(note, "If it is still stuck"))
+	o.runRecover(options)
 }
 
 // runRecover runs recover --execute until that has nothing more to ask, and then starts the consumers if it says so.
-func (o *operator) runRecover(options recovery.Options, stopsIfStuck bool) {
+func (o *operator) runRecover(options recovery.Options) {
 	o.isHeld = true
 	stops := false
 	for range patience {
 		o.wait(o.stepTime())
-		if stops || stopsIfStuck && o.isStuck() {
+		if stops {
 			o.stop()
 		}
 		o.logStep(fmt.Sprintf("recover %+v", options))

@@ -153,7 +153,7 @@ func playManyTopics(t *testing.T, longer func(topic int) model.Millis) {
 	for _, c := range s.Consumers {
 		missed += c.Missed
 	}
-	if total := ". " + human.Int(int64(missed)) + " offsets were deleted"; missed == 0 || !strings.Contains(lastLoss, total) {
+	if total := "has deleted " + human.Int(int64(missed)) + " offsets"; missed == 0 || !strings.Contains(lastLoss, total) {
 		t.Errorf("billing has missed %d records, and its last page says: %s", missed, lastLoss)
 	}
 	for _, files := range []string{presentFiles, releasedFiles} {

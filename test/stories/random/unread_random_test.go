@@ -87,7 +87,7 @@ func trustRecover(r *loweringRun) (promise string, _ error) {
 }
 
 // saysToStart matches the step of a message that starts the consumers without waiting for anything.
-var saysToStart = regexp.MustCompile(`(Otherwise, start|\. Start) its consumers`)
+var saysToStart = regexp.MustCompile(`\. Start (its )?consumer`)
 
 // trustMessage starts the group once its most urgent message says so, and has a deadline that has not passed.
 func trustMessage(r *loweringRun) (promise string, _ error) {

@@ -11,11 +11,6 @@ import (
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
-var (
-	commandLine    = regexp.MustCompile(`(?m)^(kafka-[a-z-]+\.sh |` + harness.Recover + `).*$`)
-	endsInBackfill = regexp.MustCompile(`\n\d\. Backfill the deleted offsets, which its status page lists\..*$`)
-)
-
 // awaitMessage waits until the message of an alert contains a text, and returns it. It is read from the metric that the rules
 // turn into a notification.
 func (sc *scene) awaitMessage(alert, text string) string {
@@ -38,11 +33,11 @@ func (sc *scene) awaitMessage(alert, text string) string {
 	return ""
 }
 
-// obey pastes every command of a message about a stopped group. It tells recover that the consumer uses latest.
+// obey pastes the command of a message about a stopped group. It tells recover that the consumer uses latest.
 func (sc *scene) obey(message string) {
 	sc.t.Helper()
 	message = strings.Replace(message, harness.Recover, harness.Recover+"--auto-offset-reset=latest ", 1)
-	sc.paste(kafkatest.DefaultVersion, commandLine.FindAllString(message, -1)...)
+	sc.paste(kafkatest.DefaultVersion, harness.RecoverCommand(sc.t, message))
 }
 
 // requireReadsAllOf starts the consumer, and requires that it reads some partitions from their first record to their last.
@@ -83,19 +78,17 @@ func resetCoversBothPartitions(sc *twoPartitions) {
 // backfillIsWhatItMissed lets a loss grow after its first message, and obeys that message only then.
 func backfillIsWhatItMissed(sc *scene) {
 	const deletedLater = 25
-	awaitCount := func(ending string) string {
-		return sc.awaitMessage("RecordsLost", fmt.Sprint(sc.firstKept-sc.next, " offsets were deleted before it read them", ending))
-	}
+	count := func() string { return fmt.Sprint("Kafka has deleted ", sc.firstKept-sc.next, " offsets that ") }
 	sc.use(harness.Librdkafka, harness.Latest)
 	sc.loseToRetention(smallBacklog, smallBacklog, largeBacklog)
-	first := awaitCount(" (so far).")
-	if !endsInBackfill.MatchString(first) {
-		sc.t.Errorf("the last step is not the backfill:\n%s", first)
+	first := sc.awaitMessage("RecordsLost", count())
+	if plan := harness.Plan(sc.t, sc.exporter.Program, sc.consumer.Group); len(plan.Backfill) == 0 {
+		sc.t.Errorf("the plan has no backfill: %+v", plan)
 	}
 
 	sc.firstKept += deletedLater
 	harness.Must(sc.t, sc.Kafka.DeleteRecords(sc.t.Context(), sc.consumer.Topic, 0, sc.firstKept))
-	awaitCount(" (so far).")
+	sc.awaitMessage("RecordsLost", count())
 
 	sc.obey(first)
 	sc.host().Start(sc.consumer.Expecting(sc.next))
@@ -106,7 +99,7 @@ func backfillIsWhatItMissed(sc *scene) {
 		sc.t.Errorf("the group has moved on, but the API says that %v can grow", missed)
 	}
 	sc.requireOnPage(missed)
-	if last := awaitCount("."); !strings.Contains(last, "Backfill the deleted offsets") {
-		sc.t.Errorf("the message with the final count does not say to backfill:\n%s", last)
+	if last := sc.awaitMessage("RecordsLost", "Backfill those offsets"); !strings.Contains(last, count()) {
+		sc.t.Errorf("the message that says to backfill lacks the final count:\n%s", last)
 	}
 }

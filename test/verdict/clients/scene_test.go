@@ -67,7 +67,7 @@ func saysResetFirst(v verdict) bool { return strings.Contains(v.Advice, harness.
 func isSkip(a answers.Alert) bool { return a.Reason == "skipped" }
 
 func saysReadOrSkipped(a answers.Alert) bool {
-	return strings.Contains(a.Why+a.What, "can still be read")
+	return strings.Contains(a.Why+a.What, harness.StillReadable)
 }
 
 // play runs the scenes at the same time.

@@ -53,11 +53,10 @@ func (s *scene) runConsole(reset harness.ResetPolicy) {
 	consumer.Stop(endtoend.Patience)
 }
 
-const eitherReadOrSkipped = "can still be read"
+const eitherReadOrSkipped = harness.StillReadable
 
-// deletedText is about a group that is still below the log start, so the count can grow.
 func deletedText(gone span) string {
-	return human.Int(partitions*gone.size()) + " offsets were deleted before it read them (so far)."
+	return "Kafka has deleted " + human.Int(partitions*gone.size()) + " offsets that "
 }
 
 // wantBackfillOnPage checks that the page shows the lost offsets apart from those that were skipped before their deletion.
@@ -105,7 +104,7 @@ func (s *scene) wantBackfillInCheck(gone span) {
 	if check.ProcessState.ExitCode() != answers.ExitRisk {
 		s.t.Errorf("check ended with %v, want the exit code %d", err, answers.ExitRisk)
 	}
-	s.wantSaying("check", strings.Join(strings.Fields(string(out)), " "), human.Int(partitions*gone.size())+" are gone so far.")
+	s.wantSaying("check", strings.Join(strings.Fields(string(out)), " "), "or up to "+human.Int(partitions*gone.size())+" if you count those")
 	var total int64
 	for _, risk := range s.check().Risks {
 		total += risk.Backfill

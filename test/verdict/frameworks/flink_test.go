@@ -34,7 +34,7 @@ func flinkIgnoresTools(s *scene) {
 	job = s.startFlink(harness.Latest, originalUID)
 	job.commitAtEnd()
 	s.wantBacklogInDoubt("rewind_unproven")
-	s.awaitAlert("warning", eitherReadOrSkipped, "ignores a rewind")
+	s.awaitAlert("warning", eitherReadOrSkipped, "its rewind took effect", wording.CheckpointNote)
 	s.wantNoAlertSaying("--rewind")
 	s.awaitRaiseNotice(rollbackHeldUp)
 	s.wantNoPageForSkip()
@@ -59,6 +59,7 @@ func flinkCommitsOldOffsets(s *scene) {
 	s.awaitCommit(lost.From)
 	s.awaitFreshPoll()
 	s.wantNoAlertSaying("moved past the gap")
+	s.wantNoAlertSaying("now reads on")
 	job.commitAtEnd()
 	job.commitAtEnd() // The exporter may need a further commit to tell a jump from faster reading.
 	s.awaitLosses("the skip", func(l loss) bool { return l.Skipped.From == lost.To && l.Backfill.span == lost })
@@ -100,6 +101,7 @@ func (s *scene) obeyPage(lost span) {
 	s.awaitCommit(lost.To)
 	s.awaitAlert("critical", wording.CheckpointNote)
 	s.wantNoAlertSaying("moved past the gap")
+	s.wantNoAlertSaying("now reads on")
 }
 
 // wantBacklogInDoubt checks that the job has not read its backlog, and that the exporter has all of it in doubt.

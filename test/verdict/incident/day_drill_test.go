@@ -47,7 +47,7 @@ func aTeamTestsItsPager(t *testing.T, p programs) {
 	harness.Must(t, os.WriteFile(filepath.Join(d.workDir, "admin.properties"), nil, 0o600)) // This broker needs no login.
 	pasted := time.Now()
 	d.run(commands)
-	d.expect(paymentsPager, pasted, 10*time.Minute, "page-test", "40 offsets were deleted")
+	d.expect(paymentsPager, pasted, 10*time.Minute, "page-test", "has deleted 40 offsets")
 
 	write(strings.Replace(entry, "required: true", "required: false", 1))
 	wait.Until(t, 9*time.Minute, "the page ends", func() bool { return slices.ContainsFunc(d.sent(paymentsPager), resolved) })

@@ -58,7 +58,7 @@ func TestFirstDayOfAGroupOnManyTopics(t *testing.T) {
 	m.awaitSeries(fmt.Sprint(`count(kafka_retention_group_lost_records_total > 0) == `, topicsWithLoss))
 	lastLossAt := time.Now()
 
-	in.obeyUntilStart(m.await(pager, "a page about the loss", saying("were deleted")))
+	in.obeyUntilStart(m.await(pager, "a page about the loss", saying("Kafka has deleted")))
 	recoveredAt := time.Now()
 	if raised := differing(configsBefore, topics.configs()); len(raised) != topicsOfGroup {
 		t.Fatalf("recover raised %d topics, want all", len(raised))
@@ -68,7 +68,7 @@ func TestFirstDayOfAGroupOnManyTopics(t *testing.T) {
 	topics.awaitRead(billing)
 	missed := func() int64 { return topics.recordsWritten() - beforeStop.count() - afterStart.count() }
 	lost := m.awaitMissed(missed)
-	total := human.Int(lost) + " offsets were deleted before it read them"
+	total := "deleted " + human.Int(lost) + " offsets that the group had not read"
 	m.awaitSeries(`kafka_retention:alert:min{alert="RecordsLost", severity="critical", message=~"(?s).* ` + total + `\\..*"}`)
 
 	wait.Until(t, 35*time.Minute, "the page is resolved", func() bool { return slices.ContainsFunc(m.sent(pager), resolved) })

@@ -42,7 +42,7 @@ func podMoves(t *testing.T, p programs) {
 	if pages := d.sent(pager); len(pages) > 0 {
 		t.Fatalf("the pager got this before the page threshold:\n%s\n%s", pages[0].Title, pages[0].Text)
 	}
-	page := d.expect(pager, d.began, due.Sub(d.began), stopped, "Its committed offsets may expire from")
+	page := d.expect(pager, d.began, due.Sub(d.began), stopped, "Kafka may forget its offsets from")
 	lead := due.Sub(page.At)
 	t.Logf("the page came %.0f s before the offsets were due", lead.Seconds())
 	if halfThreshold := shortOffsetsRetention / 12; lead < halfThreshold {

@@ -26,8 +26,8 @@ func someonePeeks(t *testing.T, p programs) {
 	const (
 		kept       = 6 * time.Hour // This gives a page threshold of an hour.
 		segment    = 30 * time.Minute
-		lostText   = "offsets were deleted before it read them"
-		noPageText = "It does not page"
+		lostText   = "Kafka has deleted"
+		noPageText = "does not page"
 	)
 	time.Sleep(4 * time.Minute) // The other scenes must fill their brokers in time.
 	d := &firstDay{t: t, incident: newIncident(t, kafkatest.Start(t, kafkaDefaults()), p, "")}

@@ -68,7 +68,7 @@ func theProducerHasBegunToCompress(t *testing.T, p programs) {
 	orders.join(stopped, latest(), -1)()
 	d.monitor = d.followFirstDay(firstDayFlags(t))
 
-	page := d.expect(pager, d.began, 5*time.Minute, stopped, "may lose records of orders", "may be deleted from then on")
+	page := d.expect(pager, d.began, 5*time.Minute, stopped, "may lose records of orders", "It has no members", harness.Recover)
 	if orders.logStart() > 0 {
 		t.Fatal("the records were deleted before the page")
 	}

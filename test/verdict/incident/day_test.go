@@ -60,33 +60,29 @@ func ordinaryDay(t *testing.T, p programs) {
 	defer d.wantTrueResolutions(ended)
 
 	stoppedPage := d.expect(pager, d.began, 5*time.Minute, stopped, "It has no members", "may lose records of orders in 2h")
-	d.expect(pager, d.began, 5*time.Minute, retired, "If it is retired, delete it")
+	d.expect(pager, d.began, 5*time.Minute, retired, "It has no members")
+	d.statusPageOf(retired).wantSaying(t, "If it is retired, delete it")
 	d.expect(pager, d.began, 5*time.Minute, losing, "may lose records of shipments")
-	d.expect(pager, d.logged("Consumer group lost records"), 3*time.Minute, losing, "offsets were deleted before it read them")
+	d.expect(pager, d.logged("Consumer group lost records"), 3*time.Minute, losing, "Kafka has deleted")
 	d.wantTimestampsAfterTheCheck()
 
 	resumed := time.Now()
 	// The group moves past its loss now. What it skips is a problem until it is rewound.
 	ended[problem{group: losing}] = resumed
 	leave := d.losses.join(losing, latest(), 0)
-	d.expect(pager, resumed, 4*time.Minute, losing, "can still be read", harness.Recover, "--rewind", "Backfill")
-	d.statusPageOf(losing).wantSaying(t, "turns into a warning") // The message may have no room for this.
+	d.expect(pager, resumed, 4*time.Minute, losing, harness.StillReadable, harness.Recover, "--rewind", "Kafka has deleted")
+	d.statusPageOf(losing).wantSaying(t, "turns into a warning", "Backfill")
 	d.expect(chat, d.began, 14*time.Minute, slow, "lags, and may lose records of clicks")
 	d.statusPageOf(slow).wantSaying(t, "written each second")
 	stalledPage := d.expect(pager, d.began, 20*time.Minute, stalled, "has stalled, and may lose records of payments in 2h")
 
-	raise := func(group, topic string, n notification) {
-		ended[problem{group: group}] = time.Now()
-		d.run(n.commandFor(t, "--entity-name "+topic))
+	stalledPage.wantSaying(t, "with a longer retention", harness.Recover)
+	ended[problem{group: stopped}] = time.Now()
+	d.obeyUntilStart(stoppedPage)
+	for _, raised := range []struct{ group, topic string }{{stalled, "payments"}, {slow, "clicks"}} {
+		ended[problem{group: raised.group}] = time.Now()
+		d.run(raiseOnStatusPage(t, d.exporter, raised.group, raised.topic))
 	}
-	raise(stopped, "orders", stoppedPage)
-	raise(stalled, "payments", stalledPage)
-	ended[problem{group: slow}] = time.Now()
-	onStatusPage := harness.PlanCommands(t, d.exporter, slow) // Its message is about two groups, so it has no steps.
-	if len(onStatusPage) != 1 || !strings.Contains(onStatusPage[0], "--entity-name clicks") {
-		t.Fatalf("the status page of %s has the commands %q, want a raise", slow, onStatusPage)
-	}
-	d.run(onStatusPage[0])
 	ended[problem{group: retired}] = time.Now()
 	d.run(`kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --delete --group ` + retired)
 	cured := time.Now()
@@ -96,9 +92,10 @@ func ordinaryDay(t *testing.T, p programs) {
 
 	lossResolved := d.expect(pager, resumed, 24*time.Minute, losing, "resolved: ")
 	lossResolved.wantSaying(t, "The deleted records remain lost. Its status page lists any offsets to backfill.")
-	skipped := d.expect(chat, lossResolved.At, 11*time.Minute, losing, "can still be read")
+	skipped := d.expect(chat, lossResolved.At, 11*time.Minute, losing, harness.StillReadable)
 	leave()
-	skipped.wantSaying(t, "--entity-name shipments", "--rewind")
+	skipped.wantSaying(t, "--rewind")
+	d.statusPageOf(losing).wantSaying(t, "--entity-name shipments")
 	rewound := time.Now()
 	ended[problem{group: losing, skipped: true}] = rewound
 	d.obeyUntilStart(skipped)
@@ -196,19 +193,17 @@ func (d *firstDay) wantTimestampsAfterTheCheck() {
 	})
 }
 
-// commandFor returns the command that contains a text.
-func (n notification) commandFor(t *testing.T, text string) string {
+// raiseOnStatusPage returns the first command on a group's status page, which must be the raise of a topic.
+func raiseOnStatusPage(t *testing.T, exporter *endtoend.Program, group, topic string) string {
 	t.Helper()
-	commands := kafkaTool.FindAllString(n.Text, -1)
-	i := slices.IndexFunc(commands, func(command string) bool { return strings.Contains(command, text) })
-	if i < 0 {
-		t.Fatalf("no command with %q in:\n%s", text, n.Text)
+	commands := harness.PlanCommands(t, exporter, group)
+	if len(commands) == 0 || !strings.Contains(commands[0], "--entity-name "+topic+" --add-config") {
+		t.Fatalf("the status page of %s has the commands %q, want the raise of %s first", group, commands, topic)
 	}
-	return commands[i]
+	return commands[0]
 }
 
 var (
-	kafkaTool    = regexp.MustCompile(`kafka-[a-z-]+\.sh --.*`)
 	healthyGroup = regexp.MustCompile(`healthy-|nightly-job|console-consumer|trimmed`)
 	curedGroup   = regexp.MustCompile(`(?m)^(` + strings.Join([]string{stopped, stalled, slow, retired}, "|") + `) `)
 )

@@ -58,9 +58,9 @@ func TestIncidentsWithDefaultsSurviveAKill(t *testing.T) {
 	m.exporter = in.startWithDefaults(m.address, home)
 
 	// Only the new process can report the second segment. So this shows that it, and not the rules' hold, keeps the page open.
-	m.awaitSeries(fmt.Sprintf(`kafka_retention:alert:min{alert="RecordsLost", severity="critical", message=~"(?s).* %d offsets were deleted.*"}`,
+	m.awaitSeries(fmt.Sprintf(`kafka_retention:alert:min{alert="RecordsLost", severity="critical", message=~"(?s).* deleted %d offsets.*"}`,
 		firstSegment+secondSegment))
-	m.await(pager, "a page about the loss", saying("offsets were deleted"))
+	m.await(pager, "a page about the loss", saying("Kafka has deleted"))
 	want := before
 	want.Deleted.To += secondSegment
 	if after := m.onlyLoss(); after != want {

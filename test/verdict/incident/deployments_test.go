@@ -97,7 +97,8 @@ func raiseAndRollBack(v *victim) {
 	deadline := time.Now().Add(3 * time.Minute)
 	v.writeBacklog(deletedUnread, deadline)
 	v.awaitPage("lose records")
-	v.paste(configCommand.FindString(v.page.Text))
+	v.page.wantSaying(v.t, "with a longer retention", harness.Recover)
+	v.raiseOnStatusPage()
 	harness.SleepUntil(deadline.Add(5 * time.Second))
 	v.stop()
 	v.wantResumesAt(readAtFirst)
@@ -121,7 +122,17 @@ func raiseAndRollBack(v *victim) {
 	v.wantBackfill(0)
 }
 
-var configCommand = regexp.MustCompile(`kafka-configs\.sh .*`)
+// raiseOnStatusPage pastes the raise of the first exporter whose plan has one.
+func (v *victim) raiseOnStatusPage() {
+	v.t.Helper()
+	for _, p := range v.deployment.pods {
+		if len(harness.Plan(v.t, p.Program, v.name).Raises) > 0 {
+			v.paste(raiseOnStatusPage(v.t, p.Program, v.name, v.name))
+			return
+		}
+	}
+	v.t.Fatal("no exporter has a plan with a raise")
+}
 
 func loseRecords(v *victim) {
 	v.hang()
@@ -129,7 +140,7 @@ func loseRecords(v *victim) {
 	v.write(300, time.Now())
 	v.awaitPage("has lost records")
 	if !v.watchesOnlyLeaders() {
-		v.awaitMessage("RecordsLost", fmt.Sprint(partitionCount*deletedUnread, " offsets were deleted"))
+		v.awaitMessage("RecordsLost", fmt.Sprint("has deleted ", partitionCount*deletedUnread, " offsets"))
 	}
 	v.wantBackfill(partitionCount * deletedUnread)
 }
@@ -205,8 +216,8 @@ func (f *fleet) hideSegmentEnd(t *testing.T) func(*testing.T) {
 		v.awaitPage("lose records")
 		isExact := fmt.Sprintf(`abs(kafka_retention_verdict_alert{job="sidecars", consumergroup=%q, severity="critical"} - %d) < 60`, v.name, deadline.Unix())
 		harness.Await(v.t, "the leader's sidecar pages with the true deadline", func() bool { return len(f.query(isExact)) == 1 })
-		for _, text := range []string{"Do not count on that", "may be deleted at any time"} {
-			if !strings.Contains(v.groupPage(other), text) || strings.Contains(v.groupPage(leader), text) {
+		for _, text := range []string{"Do not count on that", "may (be deleted|delete its unread records) at any time"} {
+			if says := regexp.MustCompile(text).MatchString; !says(v.groupPage(other)) || says(v.groupPage(leader)) {
 				v.t.Errorf("want %q only on the page of the sidecar without the leader's disk, which is:\n%s", text, v.groupPage(other))
 			}
 		}

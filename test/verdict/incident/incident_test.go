@@ -75,7 +75,7 @@ func serviceStops(in *incident) {
 
 	page := m.await(pager, "a page about several topics", saying("This concerns"))
 	page.wantSaying(t, group+" has stopped, and will lose records of ", " topics, on the first in 4m", "The earliest deadline is on service-orders",
-		"Deadline: ", "It has no members", "/group?name="+group)
+		"Deadline: ", "has no members", "/group?name="+group)
 	m.awaitSeries(`kafka_retention_verdict_alert{severity="critical", message=~"(?s).*This concerns 4 topics.*"}`)
 	if commands := page.commands(); len(commands) != 1 {
 		t.Fatalf("the page has the commands %q, want only recover", commands)
@@ -147,15 +147,15 @@ func groupIsReset(in *incident) {
 	for p, offset := range readable {
 		in.kafka.Must(in.kafka.DeleteRecords(t.Context(), l.name, p, offset))
 	}
-	m.await(pager, "a page about the loss", saying("200 offsets were deleted"))
+	m.await(pager, "a page about the loss", saying("has deleted 200 offsets"))
 	harness.Await(t, "the exporter has dated the backlog", func() bool {
 		return len(m.query(fmt.Sprint("kafka_retention_verdict_deadline_timestamp_seconds < ", readableUntil.Unix()+10))) > 0
 	})
 
 	c := in.consume(group, latest(), l)
 	page := wantSkipped(t, m, readable, c.awaitRecords(l), readableUntil)
-	page.wantSaying(t, "200 offsets were deleted", "--rewind")
-	if strings.Contains(page.Text, "below the log start") {
+	page.wantSaying(t, "has deleted 200 offsets", "--rewind")
+	if strings.Contains(page.Text, "has no members") {
 		t.Errorf("the page also describes the group as it was before the reset:\n%s", page.Text)
 	}
 
@@ -177,7 +177,7 @@ func wantSkipped(t *testing.T, m *monitor, from, to offsets, readableUntil time.
 	// The group may commit one partition before the other, and a page in between counts only that one.
 	var reported int64
 	page := m.await(pager, fmt.Sprintf("a page about %d skipped records", skipped), func(n notification) bool {
-		if !saying("It jumped to the log end")(n) {
+		if !saying("jumped past")(n) {
 			return false
 		}
 		var err error
@@ -229,14 +229,14 @@ func offsetsExpire(in *incident) {
 	if !maps.Equal(l.committed(group), stoppedAt) {
 		t.Error("the page came after the expiry")
 	}
-	page.wantSaying(t, "will lose its offsets on "+l.name, "It has no members", "offsets will expire", "whatever the topic's retention")
+	page.wantSaying(t, "will lose its offsets on "+l.name, "It has no members", "Kafka will forget its offsets, whatever the retention")
 	harness.Await(t, "the exporter reports the expiry", func() bool {
 		return len(m.query(`kafka_retention_verdict_severity{risk="offsets_expired"} == 3`)) > 0
 	})
 
 	c := in.consume(group, latest(), l)
 	page = wantSkipped(t, m, stoppedAt, c.awaitRecords(l), readableUntil)
-	page.wantSaying(t, "offsets had reached their expiry")
+	page.wantSaying(t, "After its offsets expired")
 	l.awaitRead(group)
 	c.stop()
 	if recorded := m.query(`sum(kafka_retention_group_skipped_records_total) >= 6000`); len(recorded) == 0 {
@@ -254,7 +254,7 @@ func offsetsExpire(in *incident) {
 	m.wantOneIncident()
 }
 
-// A stopped group is below the log start. After the first step of its page, the raise, its offsets expire before the next
+// A stopped group is below the log start. After the first step of its plan, the raise, its offsets expire before the next
 // deletion. The page must still say not to start it before recover has run.
 func raiseFollowsLoss(in *incident) {
 	t, group := in.t, "raised"
@@ -267,14 +267,13 @@ func raiseFollowsLoss(in *incident) {
 	for p, offset := range readable {
 		in.kafka.Must(in.kafka.DeleteRecords(t.Context(), l.name, p, offset))
 	}
-	m.await(pager, "a page for the loss", saying("200 offsets were deleted")).wantSaying(t, harness.DoNotStart, harness.Recover)
+	m.await(pager, "a page for the loss", saying("has deleted 200 offsets")).wantSaying(t, harness.DoNotStart, harness.Recover)
 
-	// The raise joins the message once a lookup has dated the new log start, which may be a poll after the page was sent.
-	withRaise := m.awaitLossMessage("the page suggests a raise", `message=~"(?s).*kafka-configs.*"`)
-	withRaise.wantSaying(t, harness.DoNotStart, harness.Recover)
-	in.run(withRaise.commands()[0])
+	// The raise joins the plan once a lookup has dated the new log start, which may be a poll after the page was sent.
+	harness.Await(t, "the plan has a raise", func() bool { return len(harness.Plan(t, m.exporter, group).Raises) > 0 })
+	in.run(raiseOnStatusPage(t, m.exporter, group, l.name))
 
-	next := m.awaitLossMessage("the page is about the expiry", `message=~"(?s).*offsets will expire.*", message!~"(?s).*kafka-configs.*"`)
+	next := m.awaitLossMessage("the page is about the expiry", `message=~"(?s).*will forget its offsets.*", message!~"(?s).*longer retention.*"`)
 	next.wantSaying(t, harness.DoNotStart, harness.Recover)
 	in.obeyUntilStart(next)
 	l.wantResumesAt(group, readable)
@@ -306,5 +305,5 @@ func topicIsLeft(in *incident) {
 	in.consume(group, earliest(), kept)
 	left.write(100, time.Now())
 
-	m.awaitSeries(`kafka_retention_verdict_alert{message=~"(?s).*offsets will expire.*"}`)
+	m.awaitSeries(`kafka_retention_verdict_alert{message=~"(?s).*will forget its offsets.*"}`)
 }

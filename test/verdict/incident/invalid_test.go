@@ -15,7 +15,7 @@ import (
 // wantWarningOfSkip starts a consumer with latest, and requires a warning with a rewind of the last partition to an offset, and no page.
 func (m *monitor) wantWarningOfSkip(l topic, group string, rewindTo int64) {
 	l.in.consume(group, latest(), l).awaitRecords(l)
-	aboutSkip := func(n notification) bool { return strings.Contains(n.whole(), "can still be read") }
+	aboutSkip := func(n notification) bool { return strings.Contains(n.whole(), harness.StillReadable) }
 	m.await(chat, "a warning about the skip", aboutSkip).wantSaying(m.t, harness.Recover, "--rewind")
 	last := harness.Partition{Topic: l.name, Number: l.partitions - 1}
 	if targets := harness.Targets(m.t, m.exporter, group); !targets.Has(last, rewindTo) {
@@ -54,7 +54,7 @@ func offsetIsBeyondTheEnd(in *incident) {
 	l.write(458, time.Now())
 	in.kafka.Must(in.kafka.Commit(in.t.Context(), in.prefix, l.name, 0, 5_000_000))
 	m := in.monitor()
-	m.await(chat, "a warning about the offset", anything).wantSaying(in.t, "will skip the log or read all of it again", "--to-datetime")
+	m.await(chat, "a warning about the offset", anything).wantSaying(in.t, "will skip the log or read all of it again", "set its offsets as the runbook")
 	m.wantWarningOfSkip(l, in.prefix, 0)
 }
 

@@ -71,13 +71,14 @@ func oneOffsetIsBelowLogStart(in *incident) {
 	m := in.readAndStop(group, l)
 	l.writeBacklog(500, time.Now().Add(offsetsRetention-time.Minute))
 
-	in.obey(m.await(pager, "a page with a raise", saying("kafka-configs.sh")))
+	m.await(pager, "a page that offers a raise", saying("with a longer retention")).wantSaying(t, loginOption)
+	in.run(raiseOnStatusPage(t, m.exporter, group, l.name))
 	harness.Await(t, "the exporter sees the raised retention", func() bool {
 		return len(m.query(fmt.Sprint("kafka_retention_topic_retention_seconds > ", retention.Seconds()))) > 0
 	})
 
 	in.kafka.Must(in.kafka.DeleteRecords(t.Context(), l.name, 0, 110))
-	page := m.await(pager, "a page for the loss", saying("100 offsets were deleted"))
+	page := m.await(pager, "a page for the loss", saying("has deleted 100 offsets"))
 	page.wantSaying(t, group+" has lost records of "+l.name)
 	page.wantSaying(t, harness.DoNotStart)
 	m.wantLoginOnlyForPeople(group)
@@ -110,8 +111,8 @@ func groupResetsItself(in *incident) {
 	l.write(500, time.Now())
 	harness.Await(t, "the exporter sees the backlog, and so the member", func() bool { return len(m.query("kafka_retention_group_lag_records >= 500")) > 0 })
 	in.kafka.Must(in.kafka.DeleteRecords(t.Context(), l.name, 0, 110))
-	page := m.await(pager, "a page for the loss", saying("100 offsets were deleted"))
-	page.wantSaying(t, "If it is still stuck, stop its consumers first")
+	page := m.await(pager, "a page for the loss", saying("has deleted 100 offsets"))
+	page.wantSaying(t, harness.DoNotStart)
 
 	leave()
 	c := in.consume(group, earliest(), l)
@@ -141,7 +142,7 @@ func (in *incident) stopUntilExpiryPages(group string) (topic, *monitor, notific
 	m := in.readAndStop(group, l)
 	l.write(300, time.Now())
 	page := m.await(pager, "a page before the expiry", anything)
-	page.wantSaying(in.t, group+" has stopped, and will lose its offsets on "+l.name, "Otherwise, start its consumers")
+	page.wantSaying(in.t, group+" has stopped, and will lose its offsets on "+l.name, "Start its consumers before the deadline")
 	return l, m, page
 }
 
