@@ -95,7 +95,7 @@ func wantReleasedAnnotations(t *testing.T, page servedPage, want map[string]stri
 			if annotations, isAlert := rule["annotations"].(map[string]any); isAlert {
 				maps.DeleteFunc(annotations, func(name string, _ any) bool { return want[name] == "" })
 			}
-			if ruleForPages.MatchString(fmt.Sprint(rule["alert"])) || ruleForPages.MatchString(fmt.Sprint(rule["record"])) {
+			if rule["alert"] == "KafkaRetentionRecordsLost" || rule["record"] != nil {
 				rules = append(rules, rule)
 			}
 		}
