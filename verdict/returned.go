@@ -26,7 +26,7 @@ func (s *situation) nextLastPage(present alerts) lastPage {
 	case slices.ContainsFunc(s.previous, Alert.pagesForLoss):
 	case quietFor > returnWithin:
 		last = lastPage{}
-	case quietFor.Duration() > threshold.Hold: // The rules bridge a shorter gap.
+	case quietFor.Duration() > threshold.Hold-threshold.PageWait: // The rules bridge a shorter gap, and the next wait.
 		last.HasEnded = true
 	}
 	if i := slices.IndexFunc(present, Alert.pagesForLoss); i >= 0 && HasWaited(&present[i], s.now) {

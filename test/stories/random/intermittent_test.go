@@ -22,7 +22,7 @@ import (
 //   - It pages at most twice, although it goes on losing records, and warns at most three times of an expiry.
 //   - A control never pages.
 func TestFaultsThatComeAndGo(t *testing.T) {
-	judgeSeeds(t, quarterOf(300, 3, 7021, 7084, 7093, 7105, 9074, 9084, 9289), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 3, 7021, 7084, 7093, 7105, 9074, 9084, 9289, 11055), func(seed uint64) judgement {
 		poll := []model.Millis{judges.Defaults.Poll, sim.Minute, sim.Minute, 2 * sim.Minute, 2 * sim.Minute}[seed%5]
 		script := newIntermittentScript(seed, 2*sim.Day, poll)
 		s := player.New()
