@@ -23,7 +23,7 @@ func TestManual(t *testing.T) {
 	dir := exampleFiles(t)
 	flagName := regexp.MustCompile(`--[a-z][a-z.-]*[a-z]`)
 	flags := flagName.FindAllString(strings.ReplaceAll(shell(t, dir, "kafka-retention-exporter --help-long"), "--[no-]", "--"), -1)
-	otherProgram := regexp.MustCompile(`kafka-[a-z-]+\.sh|--operation|test/full|examples/demo|promtool|amtool|helm |kubectl |aws s3 |rsync |jq |docker |sha256sum|systemctl|--allowNonRestoredState|--rules\.alert\.`)
+	otherProgram := regexp.MustCompile(`kafka-[a-z-]+\.sh|--operation|test/full|examples/demo|promtool|amtool|helm |kubectl |aws s3 |rsync |git |jq |docker |sha256sum|systemctl|--allowNonRestoredState|--rules\.alert\.`)
 
 	pages, err := filepath.Glob(root + "/docs/*/*.md")
 	if err != nil || len(pages) == 0 {

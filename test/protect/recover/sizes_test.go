@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/test/helpers/harness"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // The log of sizesAreDenied gets a segment in ten seconds, and keeps twelve.
@@ -27,9 +28,9 @@ const (
 func sizesAreDenied(s *scene) {
 	s.describeLastingTopics(1, 1)
 	name := s.topics[0].name
-	configs := map[string]*string{"retention.bytes": new(fmt.Sprint(sizedLimit)), "segment.bytes": new(fmt.Sprint(sizedSegment))}
-	_, err := s.kafka.Admin().CreateTopic(s.t.Context(), 1, 1, configs, name)
-	s.kafka.Must(err)
+	configs := map[string]string{"retention.bytes": fmt.Sprint(sizedLimit), "segment.bytes": fmt.Sprint(sizedSegment)}
+	// This waits until the broker has the topic. The consumer would exit on an unknown one.
+	s.kafka.Must(s.kafka.CreateTopic(s.t.Context(), kafkatest.Topic{Name: name, Configs: configs}))
 	stopWriting := s.writeSteadily(name)
 	reader := s.start()
 	s.awaitMember()
