@@ -237,9 +237,20 @@ func (out *Outcome) addChanges(q Question, logs []forecast.Log, now model.Instan
 	out.decide(lowering.Judge(q.Poll, question), q.AcceptLoss)
 	if out.IsHarmless {
 		out.dropDoubts(q)
+	} else {
+		out.addAccepted(q.AcceptLoss, isUnsafe)
 	}
 	out.Smallest = q.smallest(question, changed)
 	out.Notes = append(out.Notes, out.assumptions(q, changed)...)
+}
+
+// addAccepted adds the accepted groups that read the topic. Nothing has shown that those are safe, even without an objection.
+func (out *Outcome) addAccepted(accepted []string, readers map[string]bool) {
+	for _, group := range accepted {
+		if _, reads := readers[group]; reads && !slices.Contains(out.Accepted, group) {
+			out.Accepted = append(out.Accepted, group)
+		}
+	}
 }
 
 // dropDoubts deletes the doubts that do not count against a harmless change. Those are the doubts about a group. For a file,

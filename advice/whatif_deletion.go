@@ -1,6 +1,9 @@
 package advice
 
 import (
+	"cmp"
+	"slices"
+
 	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -31,6 +34,12 @@ func (out *Outcome) addDeletion(q Question, now model.Instant) {
 		}
 	}
 	objections := lowering.Judge(q.Poll, question)
+	for i, o := range objections {
+		if o.CanBeAccepted() && o.Effect == objection.Doubts { // The usual cures, such as a start of the consumers, clear no deletion.
+			objections[i].Kind, objections[i].Detail = objection.MayReadTopic, ""
+		}
+	}
+	slices.SortStableFunc(objections, func(a, b objection.Objection) int { return cmp.Compare(a.Kind, b.Kind) })
 	if len(objections.Groups()) == 0 {
 		out.addNoReader(q, "deletes the topic")
 	}

@@ -58,7 +58,7 @@ type Outcome struct {
 	NotFound bool `json:"not_found,omitempty"`
 	// Caveats has each entry of `unsure` and `notes` with its kind and subject.
 	Caveats []Caveat `json:"caveats"`
-	// Accepted lists the groups whose objections were left out at the operator's word.
+	// Accepted lists the groups of the topic that were left out at the operator's word.
 	Accepted []string `json:"accepted,omitempty"`
 	// GivenUp lists the losses of those groups, as far as they can be counted.
 	GivenUp []Loss `json:"given_up,omitempty"`
