@@ -63,7 +63,7 @@ var objectionTexts = [objection.Kinds]struct{ clause, cure string }{
 	objection.Absent:          {"the unread records of GROUPS are left out, because the offsets have expired or were deleted", ""},
 	objection.Joining:         {"the members of GROUPS have not committed yet", ""},
 	objection.MustReadTopic:   {"the consumers of GROUPS read the topic", "If they are retired, stop them and delete their offsets on it. A required group also needs required: false."},
-	objection.MayReadTopic:    {"the consumers of GROUPS may read the topic", "If a group is retired, delete it or set required: false."},
+	objection.MayReadTopic:    {"the consumers of GROUPS may read the topic", "If a group is retired, set required: false."},
 	objection.Settling:        {"another objection has only just ended, so it must wait until DETAIL", ""},
 }
 

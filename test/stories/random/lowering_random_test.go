@@ -30,7 +30,7 @@ func TestRandomAllClears(t *testing.T) {
 //   - A pull request that deletes nothing sooner exits with 0.
 //   - The flags that a refusal names clear it at once.
 func TestRandomAllClearsOfFiles(t *testing.T) {
-	judgeAllClears(t, quarterOf(500, 4, 197, 380, 397, 72007, 72158), byFile)
+	judgeAllClears(t, quarterOf(500, 4, 197, 380, 397, 72007, 72158, 74105), byFile)
 }
 
 // TestRandomAllClearsOfProtect takes the restore by protect for the all-clear, and the note of protect status for the refusal.
