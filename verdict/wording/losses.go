@@ -18,6 +18,8 @@ func lostText(lost *verdict.LostRecords, reader string, isRough bool) string {
 		return "Kafka has deleted " + human.Count(lost.Backfill, "offset") + " that " + reader + " may have missed."
 	case lost.Offsets == 0:
 		count = "records"
+	case lost.IsBound:
+		count = "up to " + human.Count(lost.Offsets, "offset")
 	case lost.IsEstimate && lost.Offsets > 1:
 		count = "about " + roughCount(lost.Offsets) + " offsets"
 	case isRough:
@@ -100,6 +102,8 @@ func jumpText(d *verdict.Decision) string {
 		passed = " moved past up to " + human.Count(jump.Deleted, "deleted offset") + " and " + upTo
 	case jump.Unwatched, jump.Overshot:
 		passed = " moved past " + upTo
+	case jump.IsBound:
+		passed = " jumped past " + upTo
 	}
 	if jump.Readable < jump.Skipped {
 		return jumpCauseText(jump) + passed + ", some of which Kafka still has."

@@ -40,6 +40,8 @@ func totalSkippedText(d *verdict.Decision) string {
 	switch skipped := d.Several.Skipped; {
 	case d.Threat.Jump != nil:
 		return jumpText(d)
+	case skipped > 0 && d.Several.SkippedIsBound:
+		return "It may have skipped up to " + human.Count(skipped, "record") + "."
 	case skipped == 0:
 		return ""
 	default:

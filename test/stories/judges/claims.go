@@ -60,7 +60,7 @@ var claimKinds = []struct {
 	{regexp.MustCompile(`retention\.ms=\d+,retention\.bytes=\d+`), (*claim).checkBothBind},
 	{regexp.MustCompile(`about ([\d.]+) (\w+) more disk`), (*claim).checkDisk},
 	{regexp.MustCompile(`lag has used (over|nearly) (\d+)%`), (*claim).checkUsed},
-	{regexp.MustCompile(`has deleted (about )?([\d,]+) offsets? that (?:it|the group) had not read`), (*claim).checkDeleted},
+	{regexp.MustCompile(`has deleted (about |up to )?([\d,]+) offsets? that (?:it|the group) had not read`), (*claim).checkDeleted},
 	{regexp.MustCompile(`past (about )([\d,]+) record`), (*claim).checkSkipped},
 	{regexp.MustCompile(`(?:past|and) up to ([\d,]+) record`), (*claim).checkSkippedAtMost},
 	{regexp.MustCompile(`(retention\.\w+) was lowered from .*? at (.{16}) UTC`), (*claim).checkLowered},
@@ -355,6 +355,9 @@ func (c *claim) checkDeleted() error {
 	}
 	// A message leaves out the losses that are long past.
 	total := c.deleted[len(c.deleted)-1]
+	if isUpperBound := c.values[0] == "up to "; isUpperBound && Number(c.values[1]) >= float64(total) {
+		return nil
+	}
 	if slices.ContainsFunc(c.deleted, func(earlier model.Offset) bool { return c.checkCount(total-earlier) == nil }) {
 		return nil
 	}
