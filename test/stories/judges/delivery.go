@@ -102,7 +102,7 @@ type Delivery struct {
 
 // Serve takes the alerts of a poll, and evaluates the rules.
 func (d *Delivery) Serve(now model.Instant, served []ServedAlert) {
-	d.RunUntil(now - 1)
+	d.runUntil(now - 1)
 	d.deadlines = map[Labels]model.Instant{}
 	for _, a := range served {
 		for _, reason := range a.Reasons() {
@@ -112,8 +112,23 @@ func (d *Delivery) Serve(now model.Instant, served []ServedAlert) {
 	d.evaluate(now)
 }
 
-// RunUntil evaluates the rules on the alerts of the last poll. The rules keep those while the exporter is down.
-func (d *Delivery) RunUntil(now model.Instant) {
+// Miss takes the place of Serve while the exporter is down, or has not reached the cluster. The rules then keep those of its
+// last warnings and pages that fire with some severity.
+func (d *Delivery) Miss(now model.Instant) {
+	d.runUntil(now - 1)
+	maps.DeleteFunc(d.deadlines, func(served Labels, _ model.Instant) bool {
+		for l, a := range d.active {
+			if a.fires && l.Name == served.Name && l.Group == served.Group && l.Topic == served.Topic {
+				return served.Severity == alertconfig.Info
+			}
+		}
+		return true
+	})
+	d.evaluate(now)
+}
+
+// runUntil makes the evaluations between two polls.
+func (d *Delivery) runUntil(now model.Instant) {
 	for len(d.active) > 0 && now.Sub(d.evaluatedAt) >= EvaluationInterval {
 		d.evaluate(d.evaluatedAt.Add(EvaluationInterval))
 	}

@@ -130,7 +130,7 @@ func (e *exporter) poll() {
 	e.out.addTruth()
 	e.out.Judge.NoteFacts()
 	if e.Engine == nil {
-		e.out.Judge.Delivery.RunUntil(e.Now())
+		e.out.Judge.Delivery.Miss(e.Now())
 		return
 	}
 	in := engine.Input{Snapshot: e.collector.Poll(e.Gaps), Settings: e.Settings}
@@ -141,8 +141,8 @@ func (e *exporter) poll() {
 		in.Protect = func(p lowering.Poll) *protect.Status { return e.controller.Step(context.Background(), p) }
 	}
 	result := e.Engine.Step(context.Background(), in)
-	if result.Report == nil { // The rules keep the last alerts until a new exporter has reached the cluster.
-		e.out.Judge.Delivery.RunUntil(e.Now())
+	if result.Report == nil {
+		e.out.Judge.Delivery.Miss(e.Now())
 	} else {
 		e.out.Judge.Delivery.Serve(e.Now(), judges.ServedAlerts(result.Verdicts, result.Incidents))
 	}

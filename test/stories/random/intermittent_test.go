@@ -104,6 +104,9 @@ func TestDeliveryAgreesWithPrometheus(t *testing.T) {
 		s.Out.OmitsMessages, s.Exporter.AlertsUnchecked = true, true
 		s.Exporter.Polled = append(s.Exporter.Polled, func(r *engine.Result) {
 			scraped.addAll(s.Cluster, jobByGroup, "0", judges.ServedAlerts(r.Verdicts, r.Incidents))
+			if r.Report == nil { // The exporter has not reached the cluster since its start.
+				scraped.markDown(s.Cluster, jobByGroup, "0")
+			}
 		})
 		if _, err := s.Play(script.text()); err != nil {
 			return judgement{story: script.text(), err: err}

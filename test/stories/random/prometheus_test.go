@@ -69,6 +69,11 @@ func (s scrapes) addAll(c *sim.Cluster, job, instance string, alerts []judges.Se
 	}
 }
 
+// markDown makes the present scrape say that the exporter cannot read offsets.
+func (s scrapes) markDown(c *sim.Cluster, job, instance string) {
+	s[fmt.Sprintf("kafka_retention_up{job=%q,instance=%q}", job, instance)][int(c.Elapsed()/scrapeInterval)] = 0
+}
+
 var emptyLabel = regexp.MustCompile(`,\w+=""`)
 
 // inputSeries returns the scrapes as promtool takes them. A series becomes stale at the first scrape that lacks it.
