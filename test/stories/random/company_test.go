@@ -32,8 +32,8 @@ var (
 		{losses: 1, pagedInTime: 1, needlessPages: 0, warnings: 25},
 	}
 	fullOutcomes = [2]companyOutcome{
-		{losses: 37, pagedInTime: 37, needlessPages: 45, warnings: 501},
-		{losses: 10, pagedInTime: 10, needlessPages: 11, warnings: 378},
+		{losses: 37, pagedInTime: 37, needlessPages: 45, warnings: 383},
+		{losses: 10, pagedInTime: 10, needlessPages: 11, warnings: 301},
 	}
 )
 
