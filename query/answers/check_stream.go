@@ -15,9 +15,9 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
-	"kafka-retention-exporter/verdict/unread"
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/plan"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // CheckStream is a Check whose verdicts, risks and unknown pairs are computed as they are read.

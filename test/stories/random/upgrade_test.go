@@ -45,7 +45,7 @@ func TestReleasedRulesAndTemplateMakeTheTitles(t *testing.T) {
 		"billing may have skipped records of orders, and retention deletes them in 2h": orders + incident,
 		"billing has stopped, and will lose records of 2 topics, on the first in 2h":   orders + refunds + incident,
 		"billing has lost records of 2 topics, and will lose more, on the first in 2h": orders + refunds + incident,
-		"billing has stopped, and will lose records of orders in at most 2h":            unsized + "1h stop billing\n22h end\n",
+		"billing has stopped, and will lose records of orders in at most 2h":           unsized + "1h stop billing\n22h end\n",
 	} {
 		t.Run(title, func(t *testing.T) {
 			pages := pagesWithTitle(t, story, title)
