@@ -50,8 +50,8 @@ func ParseChange(text string) (Change, error) {
 // String returns "name=value".
 func (c Change) String() string { return c.Name + "=" + c.Value }
 
-// alone returns the settings in which only this change is set.
-func (c Change) alone() (s model.Settings) {
+// Alone returns the settings in which only this change is set.
+func (c Change) Alone() (s model.Settings) {
 	c.apply(&s)
 	return s
 }
@@ -110,33 +110,8 @@ func setter(name, value string) (func(*model.Settings), error) {
 	return func(s *model.Settings) { limit.apply(s, n) }, nil
 }
 
-// rejections returns the reasons why this cluster's brokers would reject changes that older
-// releases accept.
-func (q Question) rejections() (out []string) {
-	segment := applyChanges(model.Settings{}, q.Changes).SegmentBytes // 0 if unchanged
-	for _, release := range q.Release {
-		if least := release.MinTopicSegmentBytes(); release.Known() && segment != 0 && segment < least {
-			out = append(out, fmt.Sprintf("Kafka %v rejects segment.bytes=%d: the minimum is %d", release, segment, least))
-		}
-	}
-	slices.Sort(out)
-	return slices.Compact(out)
-}
-
-// localRejections returns the reasons why brokers reject the changes on a tiered topic (LogConfig.validate).
-func (q Question) localRejections(s model.Settings) (out []string) {
-	if !s.Tiered {
-		return nil
-	}
-	changed := applyChanges(s, q.Changes)
-	if changed.Policy.Compacts() {
-		out = append(out, "brokers reject compaction on a tiered topic")
-	}
-	return append(out, topicconfig.LocalConflicts(s, topicconfig.LimitsOf(changed))...)
-}
-
-// applyChanges returns the normalized settings after the changes.
-func applyChanges(s model.Settings, changes []Change) model.Settings {
+// ApplyChanges returns the normalized settings after the changes.
+func ApplyChanges(s model.Settings, changes []Change) model.Settings {
 	for _, c := range changes {
 		changed := s // escapes, so it is allocated only if there is a change
 		c.apply(&changed)

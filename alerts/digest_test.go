@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/findings"
 	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/test/helpers/monitoring"
 	"kafka-retention-exporter/test/helpers/tier"
@@ -189,7 +189,7 @@ tests:
 
 func TestEachFindingThatAlertsHasASentence(t *testing.T) {
 	rules := string(read(t, "rules.yml"))
-	for _, kind := range advice.Kinds() {
+	for _, kind := range findings.Kinds() {
 		if hasSentence := strings.Contains(rules, fmt.Sprintf("eq $labels.finding %q", kind)); hasSentence == kind.Harmless() {
 			t.Errorf("the rules have a sentence for %s: %t", kind, hasSentence)
 		}

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/cli/topicfile"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
@@ -79,7 +79,7 @@ func (s *settings) queryFilter(only selector.Selector) query.Filter {
 	return f
 }
 
-func (s *settings) proposals() (_ []advice.Proposal, notes []string, err error) {
+func (s *settings) proposals() (_ []whatif.Proposal, notes []string, err error) {
 	q := s.query
 	switch {
 	case s.command == planCommand && q.outage > 0 && (len(q.set) > 0 || q.rate != 0):
@@ -101,5 +101,5 @@ func (s *settings) proposals() (_ []advice.Proposal, notes []string, err error) 
 		return nil, nil, fmt.Errorf("set: want a proposed config for %s, such as retention.ms=3600000", q.topic)
 	}
 	changes, err := query.ParseChanges(q.set)
-	return []advice.Proposal{{Topic: q.topic, Changes: changes}}, nil, err
+	return []whatif.Proposal{{Topic: q.topic, Changes: changes}}, nil, err
 }

@@ -4,7 +4,8 @@ import (
 	"context"
 	"sync/atomic"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
+	"kafka-retention-exporter/advice/findings"
 	"kafka-retention-exporter/advice/lowering"
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/engine/history"
@@ -255,7 +256,8 @@ func (e *Engine) followRaises(r *Result) {
 // addFindings sets r.Findings, the advice on topic configs, and r.Volumes, the forecasts of broker disk usage. r's
 // verdicts and totals must already be set.
 func (r *Result) addFindings() {
-	r.Findings, r.Volumes = advice.Review(r.Verdicts, r.Snapshot, r.Report, r.Lags, r.Report.At)
+	r.Findings = findings.Review(r.Verdicts, r.Snapshot, r.Report, r.Lags, r.Report.At)
+	r.Volumes = capacity.Volumes(r.Snapshot, r.Report, r.Report.At)
 }
 
 // publish makes next the latest result in place of last, and returns it. If the two differ in which verdicts are

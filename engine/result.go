@@ -3,7 +3,8 @@ package engine
 import (
 	"slices"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
+	"kafka-retention-exporter/advice/findings"
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/engine/history"
 	"kafka-retention-exporter/model"
@@ -68,8 +69,8 @@ type Result struct {
 	Undone []raised.Undone
 	// rebalancingSince has, for each group that the last poll found in a rebalance, since when every poll has.
 	rebalancingSince map[string]model.Instant
-	Findings         []advice.Finding
-	Volumes          []advice.Volume
+	Findings         []findings.Finding
+	Volumes          []capacity.Volume
 	Totals
 }
 

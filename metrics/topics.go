@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/findings"
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/logs"
@@ -72,16 +72,16 @@ func addTopics(out sampleSet, v *view.View) {
 // likely cluster-wide, and one series without a topic stands for all.
 const maxFindingTopics = 100
 
-func addFindings(out sampleSet, findings []advice.Finding) {
-	total, seen := map[advice.Kind]int{}, map[advice.Kind]bool{}
-	for _, f := range findings {
+func addFindings(out sampleSet, found []findings.Finding) {
+	total, seen := map[findings.Kind]int{}, map[findings.Kind]bool{}
+	for _, f := range found {
 		total[f.Kind]++
 	}
-	for _, f := range findings {
+	for _, f := range found {
 		switch {
 		case out.opts.Detail != Summary:
-		case f.Kind == advice.BrokersDisagree: // keeps a topic's alerts from suggesting a limit that is too low
-		case f.Kind == advice.BrokerDefault, f.Kind == advice.BrokerUnverified: // common, and raise no alert
+		case f.Kind == findings.BrokersDisagree: // keeps a topic's alerts from suggesting a limit that is too low
+		case f.Kind == findings.BrokerDefault, f.Kind == findings.BrokerUnverified: // common, and raise no alert
 			continue
 		case total[f.Kind] > maxFindingTopics:
 			if seen[f.Kind] {

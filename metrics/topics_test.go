@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"testing"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/findings"
 )
 
 func TestSeriesOfTopicsWithEveryFinding(t *testing.T) {
@@ -17,14 +17,14 @@ func TestSeriesOfTopicsWithEveryFinding(t *testing.T) {
 		{Summary, 101, 11 + 101}, // brokers_disagree stays per topic
 		{Summary, 1000, 11 + 1000},
 	} {
-		var findings []advice.Finding
+		var found []findings.Finding
 		for i := range c.topics {
-			for _, kind := range advice.Kinds() {
-				findings = append(findings, advice.Finding{Topic: strconv.Itoa(i), Kind: kind})
+			for _, kind := range findings.Kinds() {
+				found = append(found, findings.Finding{Topic: strconv.Itoa(i), Kind: kind})
 			}
 		}
 		out := newSampleSet(Options{Detail: c.detail}, appendPlainLabel)
-		addFindings(out, findings)
+		addFindings(out, found)
 		got := 0
 		for range out.families[topicFinding].all {
 			got++

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/findings"
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/engine/view"
@@ -205,8 +205,8 @@ func (f Filter) report(r *forecast.Report) *forecast.Report {
 }
 
 // Findings returns those on the selected topics.
-func (f Filter) Findings(all []advice.Finding) []advice.Finding {
-	return keep(all, func(finding *advice.Finding) bool { return f.Selects("", finding.Topic) })
+func (f Filter) Findings(all []findings.Finding) []findings.Finding {
+	return keep(all, func(finding *findings.Finding) bool { return f.Selects("", finding.Topic) })
 }
 
 // Raises returns those of the selected topics.

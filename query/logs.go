@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -63,7 +64,7 @@ func (r *LogReader) inherited(ctx context.Context, topic string) []model.Inherit
 
 // read returns a topic's logs after locating their segments and the first record that survives the
 // changes. If the lookups for that record fail, unsure says why.
-func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Change, at model.Instant) (logs []forecast.Log, unsure []advice.Caveat) {
+func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Change, at model.Instant) (logs []forecast.Log, unsure []whatif.Caveat) {
 	ctx, done := r.takeTurn(ctx)
 	defer done()
 	segmentsCtx, cancelSegments := context.WithTimeout(ctx, r.SegmentsTimeout)
@@ -72,10 +73,10 @@ func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Cha
 	e := r.Engine()
 	e.RunSearch(segmentsCtx, r.Lookup, e.SegmentSearch(topic))
 	failures := e.RunSearch(ctx, r.Lookup, engine.Search{MaxBatches: 1, Next: func() []model.TimestampLookup {
-		return advice.Cutoffs(changes, e.LogsWithoutReaders(topic, at))
+		return whatif.Cutoffs(changes, e.LogsWithoutReaders(topic, at))
 	}})
 	for _, p := range failures {
-		unsure = append(unsure, advice.Caveat{Kind: "lookup_failed", Text: "a timestamp lookup failed: " + cmp.Or(p.Detail, p.Cause)})
+		unsure = append(unsure, whatif.Caveat{Kind: "lookup_failed", Text: "a timestamp lookup failed: " + cmp.Or(p.Detail, p.Cause)})
 	}
 	return e.Logs(topic, at), slices.Compact(unsure)
 }

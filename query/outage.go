@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
@@ -17,25 +18,25 @@ var ErrOutageWithAssumptions = errors.New("outage: cannot be combined with set o
 // PlanOutage returns the retention that each topic needs for an outage of its readers. It covers the selected topics.
 // within is the horizon for the volumes.
 func PlanOutage(r *engine.Result, now model.Instant, filter Filter, outage, within time.Duration) answers.OutagePlan {
-	q := advice.OutageQuestion{Outage: max(1, model.MillisOf(outage))}
+	q := capacity.OutageQuestion{Outage: max(1, model.MillisOf(outage))}
 	return answers.NewOutagePlan(planOutage(r, now, filter, q), q.Outage, now.Add(model.MillisOf(within)))
 }
 
 // ReadersInOutage returns the plan for DefaultOutage, with the outage that each reader survives. r must have a report.
-func ReadersInOutage(r *engine.Result, filter Filter) advice.OutagePlan {
-	return planOutage(r, r.Report.At, filter, advice.OutageQuestion{Outage: model.MillisOf(DefaultOutage), ByReader: true})
+func ReadersInOutage(r *engine.Result, filter Filter) capacity.OutagePlan {
+	return planOutage(r, r.Report.At, filter, capacity.OutageQuestion{Outage: model.MillisOf(DefaultOutage), ByReader: true})
 }
 
 // planOutage completes a question with what the exporter knows, and answers it.
-func planOutage(r *engine.Result, now model.Instant, filter Filter, q advice.OutageQuestion) advice.OutagePlan {
+func planOutage(r *engine.Result, now model.Instant, filter Filter, q capacity.OutageQuestion) capacity.OutagePlan {
 	topics, isEmpty := filter.topics(r)
 	if isEmpty {
-		return advice.OutagePlan{Unsure: []string{noTopicMatches}}
+		return capacity.OutagePlan{Unsure: []string{noTopicMatches}}
 	}
 	q.Factor, q.Topics, q.Poll = DefaultFactor, topics, r.Poll()
 	q.Usage = func(topic string) readers.Topic { return r.Habits.Readers(topic, r.Snapshot, r.Report) }
 	q.Unsettled, q.Restores = unsettledTopics(r), restores(r)
-	return advice.PlanOutage(q, r.Snapshot, withoutExemptGroups(r, r.Report), now)
+	return capacity.PlanOutage(q, r.Snapshot, withoutExemptGroups(r, r.Report), now)
 }
 
 // unsettledTopics says, by topic, which trouble of a group rules out a saving.

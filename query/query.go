@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -86,9 +87,9 @@ func Plan(r *engine.Result, now model.Instant, filter Filter, rate float64, chan
 	if rate != 0 {
 		override = model.Known(rate)
 	}
-	need := advice.Need{Unsure: []string{noTopicMatches}}
+	need := capacity.Need{Unsure: []string{noTopicMatches}}
 	if topics, isEmpty := filter.topics(r); !isEmpty {
-		need = advice.Plan(r.Snapshot, r.Report, topics, override, changes, now)
+		need = capacity.Plan(r.Snapshot, r.Report, topics, override, changes, now)
 	}
 	need.Within = model.MillisOf(within)
 	return answers.NewPlan(need, len(filter.Topics) > 0)

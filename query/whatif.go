@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/answers"
@@ -12,7 +13,7 @@ import (
 
 // WhatIfRequest is what the operator asks of whatif.
 type WhatIfRequest struct {
-	Proposals []advice.Proposal
+	Proposals []whatif.Proposal
 	// FromFile is set if the proposals are a change that is to be applied, so that only its own effect counts. Otherwise the
 	// question is whether some values suffice.
 	FromFile bool
@@ -25,14 +26,14 @@ type WhatIfRequest struct {
 
 // AskSet returns the request for some changes to one topic, with the default factor.
 func AskSet(topic string, changes ...advice.Change) WhatIfRequest {
-	return WhatIfRequest{Proposals: []advice.Proposal{{Topic: topic, Changes: changes}}, Factor: DefaultFactor}
+	return WhatIfRequest{Proposals: []whatif.Proposal{{Topic: topic, Changes: changes}}, Factor: DefaultFactor}
 }
 
 // WhatIf returns what the proposals would delete. It is the only query that waits for brokers.
 func WhatIf(ctx context.Context, r *engine.Result, now model.Instant, logs *LogReader, request WhatIfRequest) answers.WhatIf {
-	var outcomes []advice.Outcome
+	var outcomes []whatif.Outcome
 	for _, p := range request.Proposals {
-		q := advice.Question{
+		q := whatif.Question{
 			Proposal: p, FromFile: request.FromFile, Factor: request.Factor,
 			AcceptLoss: request.AcceptLoss, AcceptsNoReader: slices.Contains(request.AcceptNoReader, p.Topic),
 		}
@@ -42,17 +43,17 @@ func WhatIf(ctx context.Context, r *engine.Result, now model.Instant, logs *LogR
 }
 
 // whatIfOn adds what the exporter knows to the question about one topic, and answers it.
-func whatIfOn(ctx context.Context, r *engine.Result, now model.Instant, logs *LogReader, q advice.Question) advice.Outcome {
+func whatIfOn(ctx context.Context, r *engine.Result, now model.Instant, logs *LogReader, q whatif.Question) whatif.Outcome {
 	topic, config := q.Topic, topicConfig(r, q.Topic)
 	if q.FromFile && q.ChangesNothing(config) {
-		return advice.Outcome{IsUnchanged: true}
+		return whatif.Outcome{IsUnchanged: true}
 	}
 	if r.Report == nil {
-		return advice.WhatIf(q, nil, now)
+		return whatif.WhatIf(q, nil, now)
 	}
 	if _, isWatched := r.Snapshot.Topics[topic]; !isWatched {
 		q.NotFound = logs.lacks(ctx, topic)
-		return advice.WhatIf(q, nil, now)
+		return whatif.WhatIf(q, nil, now)
 	}
 	if config != nil {
 		q.Changes, q.Unsure = config.Resolve(q.Changes, func() []model.Inherited { return logs.inherited(ctx, topic) })
@@ -60,12 +61,12 @@ func whatIfOn(ctx context.Context, r *engine.Result, now model.Instant, logs *Lo
 	if q.FromFile && config != nil {
 		q.Changes = slices.DeleteFunc(q.Changes, func(c advice.Change) bool { return !config.IsChangedBy(c) })
 		if q.ChangesNothing(config) {
-			return advice.Outcome{IsUnchanged: true}
+			return whatif.Outcome{IsUnchanged: true}
 		}
 	}
 	q.Poll, q.Usage = r.Poll(), r.Habits.Readers(topic, r.Snapshot, r.Report)
 	if q.Deletes {
-		return advice.WhatIf(q, nil, now)
+		return whatif.WhatIf(q, nil, now)
 	}
 	q.Seen = r.Habits.LargestLag(topic)
 	q.WithoutMembers = map[string]bool{}
@@ -74,20 +75,20 @@ func whatIfOn(ctx context.Context, r *engine.Result, now model.Instant, logs *Lo
 			q.WithoutMembers[v.Group] = !r.Snapshot.Groups[v.Group].HasMembers()
 		}
 	}
-	q.Replicas = advice.ReplicasOf(r.Snapshot, topic)
-	q.Release = advice.ReleasesOf(r.Snapshot)
-	q.Consumed = advice.Consumed(r.Snapshot, topic) && !onlyLeftOut(q.Usage)
+	q.Replicas = whatif.ReplicasOf(r.Snapshot, topic)
+	q.Release = whatif.ReleasesOf(r.Snapshot)
+	q.Consumed = whatif.Consumed(r.Snapshot, topic) && !onlyLeftOut(q.Usage)
 	topicLogs, failedLookups := logs.read(ctx, topic, q.Changes, now)
 	q.Unsure = append(q.Unsure, failedLookups...)
-	return advice.WhatIf(q, topicLogs, now)
+	return whatif.WhatIf(q, topicLogs, now)
 }
 
 // topicConfig returns a topic's config, or nil if no current poll has it.
-func topicConfig(r *engine.Result, topic string) *advice.TopicConfig {
+func topicConfig(r *engine.Result, topic string) *whatif.TopicConfig {
 	if r.Report == nil {
 		return nil
 	}
-	return advice.TopicConfigOf(r.Snapshot, topic)
+	return whatif.TopicConfigOf(r.Snapshot, topic)
 }
 
 // Configs returns the config of each watched topic, from which a client learns which of its proposals change nothing.

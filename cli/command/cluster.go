@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
@@ -64,7 +64,7 @@ type Scope struct {
 	// Only spares the brokers the lookups on the topics that it cannot select, whose groups then have no forecasts.
 	Only selector.Selector
 	// File takes the place of both for the proposals of a file. Only the topics that it changes get lookups.
-	File model.Maybe[[]advice.Proposal]
+	File model.Maybe[[]whatif.Proposal]
 }
 
 // topicsIn returns the topics whose segments are located, and those that need forecasts, which is nil if all do.
@@ -75,7 +75,7 @@ func (s Scope) topicsIn(snapshot *model.Snapshot) (located []string, forecast ma
 	}
 	forecast = map[string]bool{}
 	for _, p := range proposals {
-		if !p.ChangesNothing(advice.TopicConfigOf(snapshot, p.Topic)) {
+		if !p.ChangesNothing(whatif.TopicConfigOf(snapshot, p.Topic)) {
 			located, forecast[p.Topic] = append(located, p.Topic), true
 		}
 	}

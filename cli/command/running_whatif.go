@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 )
@@ -49,7 +49,7 @@ func (r Running) WhatIf(ctx context.Context, request query.WhatIfRequest) (answe
 	return all, nil
 }
 
-func whatIfParams(request query.WhatIfRequest, p advice.Proposal) url.Values {
+func whatIfParams(request query.WhatIfRequest, p whatif.Proposal) url.Values {
 	params := url.Values{
 		"topic": {p.Topic}, "delete": {strconv.FormatBool(p.Deletes)}, "resource": {p.Resource},
 		"from_file": {strconv.FormatBool(request.FromFile)}, "factor": {strconv.FormatFloat(request.Factor, 'g', -1, 64)},

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/query"
 )
@@ -34,7 +35,7 @@ func isOtherConfig(name, value string) bool {
 }
 
 // propose adds p with the changes for configs. place is its line or its address. A deletion holds even if another resource names the topic.
-func (r *reader) propose(p advice.Proposal, configs map[string]string, place string) error {
+func (r *reader) propose(p whatif.Proposal, configs map[string]string, place string) error {
 	for _, name := range slices.Sorted(maps.Keys(configs)) {
 		if isOtherConfig(name, configs[name]) {
 			r.otherConfigs = append(r.otherConfigs, name)

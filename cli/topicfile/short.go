@@ -7,7 +7,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/internal/input"
 )
 
@@ -48,7 +48,7 @@ func (r *reader) readTopic(topic input.Field, configs map[string]string) error {
 			return fmt.Errorf("line %d: topic %s: %s: %w", config.Line, input.Name(topic.Key), input.Name(config.Key), err)
 		}
 	}
-	if err := r.propose(advice.Proposal{Topic: topic.Key}, configs, fmt.Sprintf("on line %d", topic.Line)); err != nil {
+	if err := r.propose(whatif.Proposal{Topic: topic.Key}, configs, fmt.Sprintf("on line %d", topic.Line)); err != nil {
 		return fmt.Errorf("line %d: %w", topic.Line, err)
 	}
 	return nil

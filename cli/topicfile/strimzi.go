@@ -9,6 +9,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/internal/input"
 )
@@ -101,7 +102,7 @@ func (r *reader) compareWith(before []resource) {
 		p := r.proposals[old.topic]
 		switch {
 		case old.isManaged && !hasID[old.id]:
-			r.proposals[old.topic] = advice.Proposal{Topic: old.topic, Deletes: true}
+			r.proposals[old.topic] = whatif.Proposal{Topic: old.topic, Deletes: true}
 			r.gone = append(r.gone, old.id)
 		case old.isManaged && hasResource[old] && !p.Deletes:
 			p.SameAsBefore = true

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/internal/human"
 )
 
@@ -129,21 +129,21 @@ func (r *reader) readTopicChange(kind topicType, c resourceChange, updates, dele
 			return fmt.Errorf("this is on another cluster than %s; select the changes of one cluster with jq", human.Escape(r.clusterAddress))
 		}
 		if !deletes && before.topic == after.topic {
-			return r.propose(advice.Proposal{Topic: after.topic, Resource: c.Address}, kind.configsOf(before, after), place)
+			return r.propose(whatif.Proposal{Topic: after.topic, Resource: c.Address}, kind.configsOf(before, after), place)
 		}
-		if err := r.propose(advice.Proposal{Topic: before.topic, Deletes: true, Resource: c.Address}, nil, place); err != nil || c.Change.After == nil {
+		if err := r.propose(whatif.Proposal{Topic: before.topic, Deletes: true, Resource: c.Address}, nil, place); err != nil || c.Change.After == nil {
 			return err
 		}
 	}
 	switch unknown { // The cluster may already have the topic that the plan creates.
 	case "":
-		return r.propose(advice.Proposal{Topic: after.topic}, kind.configsOf(topicState{}, after), place)
+		return r.propose(whatif.Proposal{Topic: after.topic}, kind.configsOf(topicState{}, after), place)
 	case kind.name:
 		r.notJudged = append(r.notJudged, c.Address)
 		return nil
 	}
 	r.unknownConfigs = append(r.unknownConfigs, c.Address)
-	return r.propose(advice.Proposal{Topic: after.topic, Deletes: true}, nil, place)
+	return r.propose(whatif.Proposal{Topic: after.topic, Deletes: true}, nil, place)
 }
 
 // isTopic reports whether a resource of any provider stands for a Kafka topic.

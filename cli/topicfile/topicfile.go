@@ -10,7 +10,7 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/internal/input"
 )
@@ -26,13 +26,13 @@ const (
 // Read returns the proposals in files, sorted by topic, and a few notes on what it left out. before has the files with the
 // Strimzi resources from before the change. The path "-" stands for stdin. If there is neither a proposal nor an error,
 // the files change no topic.
-func Read(files, before []string, stdin io.Reader) (proposals []advice.Proposal, notes []string, err error) {
+func Read(files, before []string, stdin io.Reader) (proposals []whatif.Proposal, notes []string, err error) {
 	paths := slices.Concat(files, before)
 	if first := slices.Index(paths, "-"); first >= 0 && slices.Contains(paths[first+1:], "-") {
 		return nil, nil, errors.New("only one file can be standard input")
 	}
 	old := &reader{isBefore: true, allowsBlank: true}
-	proposed := &reader{allowsBlank: len(before) > 0, proposals: map[string]advice.Proposal{}, places: map[string]string{}}
+	proposed := &reader{allowsBlank: len(before) > 0, proposals: map[string]whatif.Proposal{}, places: map[string]string{}}
 	if err := old.readFiles(before, stdin); err != nil {
 		return nil, nil, fmt.Errorf("read the resources before the change: %w", err)
 	}
@@ -58,7 +58,7 @@ type reader struct {
 	path                  string // of the file that is being read
 	hasContent            bool   // A file had a topic, or was a plan.
 
-	proposals map[string]advice.Proposal // by topic
+	proposals map[string]whatif.Proposal // by topic
 	places    map[string]string          // where each topic is defined
 	resources []resource
 	// cluster is the one whose topics the plans update or delete, as the resource at clusterAddress names it.

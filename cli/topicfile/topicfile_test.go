@@ -10,12 +10,13 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/cli/topicfile"
 	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // describe prints proposals. If one has every evaluated config, "..." stands for those that return to the default.
-func describe(proposals []advice.Proposal) string {
+func describe(proposals []whatif.Proposal) string {
 	var lines []string
 	for _, p := range proposals {
 		words, isWhole := []string{p.Topic}, len(p.Changes) == len(advice.ChangeNames())
@@ -41,7 +42,7 @@ func describe(proposals []advice.Proposal) string {
 	return strings.Join(lines, "; ")
 }
 
-func readText(text string) ([]advice.Proposal, []string, error) {
+func readText(text string) ([]whatif.Proposal, []string, error) {
 	return topicfile.Read([]string{"-"}, nil, strings.NewReader(text))
 }
 

@@ -1,7 +1,7 @@
 package view
 
 import (
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/model"
 )
 
@@ -90,7 +90,7 @@ func (v *View) LeaderSettings(p model.Partition) (none model.Settings, ok bool) 
 
 // VolumeFresh reports whether a volume was read recently, or its broker responds and the next read is
 // not due yet.
-func (v *View) VolumeFresh(vol advice.Volume) bool {
+func (v *View) VolumeFresh(vol capacity.Volume) bool {
 	responded, ok := v.Snapshot.Brokers[vol.Broker].LastAnswer.At()
 	notDue := ok && v.fresh.isFresh(responded) && v.fresh.isFresh(vol.Read.Add(v.fresh.SizesEvery))
 	return v.fresh.isFresh(vol.Read) || notDue

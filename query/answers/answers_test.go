@@ -7,6 +7,9 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
+	"kafka-retention-exporter/advice/findings"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -30,8 +33,8 @@ func pairForecast(group string, loss model.Maybe[model.Instant]) forecast.Pair {
 }
 
 // newCheck returns the result of check for a report, with the verdicts under the default settings.
-func newCheck(s *model.Snapshot, report *forecast.Report, findings []advice.Finding, within model.Millis) answers.Check {
-	c := answers.NewCheckStream(s, report, findings, within, true)
+func newCheck(s *model.Snapshot, report *forecast.Report, found []findings.Finding, within model.Millis) answers.Check {
+	c := answers.NewCheckStream(s, report, found, within, true)
 	if report == nil {
 		return c.Collect()
 	}
@@ -62,13 +65,13 @@ func TestExitCodeOfACheck(t *testing.T) {
 }
 
 func TestExitCodeOfAPlan(t *testing.T) {
-	full := func(m model.Maybe[model.Instant]) advice.Need {
-		return advice.Need{Topics: []advice.TopicNeed{{Topic: "t"}}, Volumes: []advice.Volume{{Broker: 1, Full: m}}}
+	full := func(m model.Maybe[model.Instant]) capacity.Need {
+		return capacity.Need{Topics: []capacity.TopicNeed{{Topic: "t"}}, Volumes: []capacity.Volume{{Broker: 1, Full: m}}}
 	}
 	unsure := full(model.Known(model.Forever))
 	unsure.Unsure = []string{"t/0"}
 	for name, c := range map[string]struct {
-		need        advice.Need
+		need        capacity.Need
 		singleTopic bool
 		want        int
 	}{
@@ -77,7 +80,7 @@ func TestExitCodeOfAPlan(t *testing.T) {
 		"a volume is unknown":     {full(model.Maybe[model.Instant]{}), false, answers.ExitUnsure},
 		"the topic is unknown":    {unsure, true, answers.ExitUnsure},
 		"some topic is unknown":   {unsure, false, answers.ExitSafe},
-		"nothing is known at all": {advice.Need{}, false, answers.ExitUnsure},
+		"nothing is known at all": {capacity.Need{}, false, answers.ExitUnsure},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := answers.NewPlan(c.need, c.singleTopic).Exit; got != c.want {
@@ -87,30 +90,30 @@ func TestExitCodeOfAPlan(t *testing.T) {
 	}
 }
 
-func outcome() advice.Outcome {
+func outcome() whatif.Outcome {
 	change, err := advice.ParseChange("retention.ms=1000")
 	if err != nil {
 		panic(err)
 	}
-	return advice.Outcome{
+	return whatif.Outcome{
 		Topic: "orders", Changes: []advice.Change{change},
-		Partitions: []advice.RetentionCheck{{Key: key, At: noon, Latest: noon.Add(1000), Segments: 2, Start: 10, After: 50, Bytes: 4000, AllReplicas: 12_000, DiskBack: noon.Add(60_000), Rules: []model.Rule{model.RuleSize, model.RuleTime}}},
-		Losing:     []advice.Loss{{Group: "late", Key: key, From: 20, To: 50, Bytes: 3000, UpTo: model.Known(noon)}},
+		Partitions: []whatif.RetentionCheck{{Key: key, At: noon, Latest: noon.Add(1000), Segments: 2, Start: 10, After: 50, Bytes: 4000, AllReplicas: 12_000, DiskBack: noon.Add(60_000), Rules: []model.Rule{model.RuleSize, model.RuleTime}}},
+		Losing:     []whatif.Loss{{Group: "late", Key: key, From: 20, To: 50, Bytes: 3000, UpTo: model.Known(noon)}},
 		Safe:       []string{"healthy"},
-		Smallest:   advice.Smallest{RetentionMs: model.Known(model.Millis(7200)), Lag: advice.Lag{Time: 3600, Group: "late"}},
+		Smallest:   whatif.Smallest{RetentionMs: model.Known(model.Millis(7200)), Lag: advice.Lag{Time: 3600, Group: "late"}},
 	}
 }
 
 // --from depends on the round trip.
 func TestJSONRoundTrip(t *testing.T) {
 	report := reporttest.Draft{At: noon, Pairs: []forecast.Pair{pairForecast("late", model.Known(noon.Add(1000))), pairForecast("lost", model.Known(noon.Add(-1000)))}}.Pack()
-	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.FutureTimestamp, Evidence: "e", Consequence: "c", Cure: advice.Fixes(topicconfig.Command{Shell: shell.Text("x")})}}, 60_000)
+	check := newCheck(nil, report, []findings.Finding{{Topic: "orders", Kind: findings.FutureTimestamp, Evidence: "e", Consequence: "c", Cure: findings.Fixes(topicconfig.Command{Shell: shell.Text("x")})}}, 60_000)
 	check.Risks[0].Floor = answers.When{Maybe: model.Known(model.Forever)}
 	roundTrip(t, check)
-	roundTrip(t, answers.NewWhatIf([]advice.Outcome{outcome()}, 2, false))
-	roundTrip(t, answers.NewPlan(advice.Need{
-		Topics:  []advice.TopicNeed{{Topic: "t", Partitions: []advice.PartitionNeed{{Key: key, Rate: 1.5, Now: model.Known(model.Bytes(7)), Rule: model.RuleTime, Most: 9}}}},
-		Volumes: []advice.Volume{{Broker: 1, Dir: "/d", Growth: model.Known[model.Bytes](0), Full: model.Known(noon)}},
+	roundTrip(t, answers.NewWhatIf([]whatif.Outcome{outcome()}, 2, false))
+	roundTrip(t, answers.NewPlan(capacity.Need{
+		Topics:  []capacity.TopicNeed{{Topic: "t", Partitions: []capacity.PartitionNeed{{Key: key, Rate: 1.5, Now: model.Known(model.Bytes(7)), Rule: model.RuleTime, Most: 9}}}},
+		Volumes: []capacity.Volume{{Broker: 1, Dir: "/d", Growth: model.Known[model.Bytes](0), Full: model.Known(noon)}},
 	}, true))
 }
 
@@ -135,7 +138,7 @@ func TestTables(t *testing.T) {
 			Key: model.PairKey{Group: "new", PartitionKey: key}, Quality: forecast.Quality{Reason: model.Known(forecast.NoCommit)},
 		},
 	}}.Pack()
-	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.Uncovered, Evidence: "seen", Consequence: "so", Cure: advice.Fixes(topicconfig.Command{Shell: shell.Text("first")}, topicconfig.Command{Shell: shell.Text("second")})}}, 60_000)
+	check := newCheck(nil, report, []findings.Finding{{Topic: "orders", Kind: findings.Uncovered, Evidence: "seen", Consequence: "so", Cure: findings.Fixes(topicconfig.Command{Shell: shell.Text("first")}, topicconfig.Command{Shell: shell.Text("second")})}}, 60_000)
 	for name, c := range map[string]struct {
 		table func(*strings.Builder) error
 		want  []string
@@ -144,7 +147,7 @@ func TestTables(t *testing.T) {
 			"2023-11-14 22:13:21.123", "late", "orders/3", "at risk", "size", "cannot tell: new orders/3: no commit", "orders: uncovered", "fix: first", "or:  second",
 		}},
 		"whatif": {func(b *strings.Builder) error {
-			return answers.NewWhatIf([]advice.Outcome{outcome()}, 2, false).Table(b)
+			return answers.NewWhatIf([]whatif.Outcome{outcome()}, 2, false).Table(b)
 		}, []string{
 			"orders with retention.ms=1000", "10 -> 50", "size+time", "12000 bytes of disk are freed", "2023-11-14 22:14:20.123", "20 to 49", "Safe: healthy", "2 x the largest lag (3600 ms, late): retention.ms=7200 (about 7s), retention.bytes=unknown",
 		}},
@@ -152,7 +155,7 @@ func TestTables(t *testing.T) {
 			return newCheck(nil, &forecast.Report{At: noon}, nil, 1).Table(b)
 		}, []string{"No group is at risk."}},
 		"plan": {func(b *strings.Builder) error {
-			return answers.NewPlan(advice.Need{Volumes: []advice.Volume{{Broker: 7, Dir: "/d", Growth: model.Known[model.Bytes](0), Full: model.Known(model.Forever)}}}, false).Table(b)
+			return answers.NewPlan(capacity.Need{Volumes: []capacity.Volume{{Broker: 7, Dir: "/d", Growth: model.Known[model.Bytes](0), Full: model.Known(model.Forever)}}}, false).Table(b)
 		}, []string{"/d", "never", "unknown"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/findings"
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/advice/visibility"
 	"kafka-retention-exporter/internal/jsonstream"
@@ -32,12 +33,12 @@ type CheckStream struct {
 
 // NewCheckStream builds the result for a horizon. A nil report means that the cluster was not reached. The report must not
 // change while the result is in use. With addsLogin, the commands have the login option if the cluster needs one.
-func NewCheckStream(s *model.Snapshot, report *forecast.Report, findings []advice.Finding, within model.Millis, addsLogin bool) CheckStream {
+func NewCheckStream(s *model.Snapshot, report *forecast.Report, found []findings.Finding, within model.Millis, addsLogin bool) CheckStream {
 	needsLogin := s != nil && s.Secured
 	login := shell.Login(needsLogin && addsLogin)
 	out := CheckStream{login: login, rest: Check{
 		Exit: ExitUnsure, WithinSeconds: float64(within) / 1000, NeedsLogin: shell.Login(needsLogin),
-		Risks: []Risk{}, Findings: Findings(findings, login), Unsure: []Unsure{}, Problems: problems(s),
+		Risks: []Risk{}, Findings: Findings(found, login), Unsure: []Unsure{}, Problems: problems(s),
 	}}
 	if report == nil {
 		return out

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/findings"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/model"
@@ -60,8 +60,8 @@ func findingsThatConcern(entries []entry, all []Finding) []Finding {
 	for _, e := range entries {
 		topics[e.Topic] = true
 	}
-	for _, kind := range advice.Kinds() {
-		harmless[kind.String()] = kind.Harmless() || kind == advice.OutlivesRetention
+	for _, kind := range findings.Kinds() {
+		harmless[kind.String()] = kind.Harmless() || kind == findings.OutlivesRetention
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(f Finding) bool { return !topics[f.Topic] || harmless[f.Finding] })
 }

@@ -1,6 +1,6 @@
 package answers
 
-import "kafka-retention-exporter/advice"
+import "kafka-retention-exporter/advice/whatif"
 
 // Configs has the topic configs that whatif evaluates.
 type Configs struct {
@@ -17,10 +17,10 @@ type TopicConfig struct {
 }
 
 // Of returns a topic's config, or nil if it is unknown.
-func (c Configs) Of(topic string) *advice.TopicConfig {
+func (c Configs) Of(topic string) *whatif.TopicConfig {
 	config, isKnown := c.Topics[topic]
 	if !isKnown {
 		return nil
 	}
-	return (*advice.TopicConfig)(&config)
+	return (*whatif.TopicConfig)(&config)
 }

@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"slices"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/findings"
 	"kafka-retention-exporter/internal/shell"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
-// Finding is the JSON form of advice.Finding. Its commands have no shell comment, so that a script can append flags.
+// Finding is the JSON form of findings.Finding. Its commands have no shell comment, so that a script can append flags.
 type Finding struct {
 	// Topic is the topic's name.
 	Topic string `json:"topic"`
@@ -33,9 +33,9 @@ type Finding struct {
 }
 
 // Findings converts findings to their JSON form. The result is never nil.
-func Findings(findings []advice.Finding, login shell.Login) []Finding {
+func Findings(found []findings.Finding, login shell.Login) []Finding {
 	out := []Finding{}
-	for _, f := range findings {
+	for _, f := range found {
 		one := Finding{Topic: f.Topic, Finding: f.Kind.String(), Evidence: f.Evidence, Consequence: f.Consequence}
 		fixes := f.Cure.Commands()
 		for i, fix := range fixes {

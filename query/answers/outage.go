@@ -1,12 +1,12 @@
 package answers
 
 import (
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
 
-// OutagePlan is the result of plan --outage; see advice.OutagePlan.
+// OutagePlan is the result of plan --outage; see capacity.OutagePlan.
 type OutagePlan struct {
 	// Exit is the command's exit code: 0 if all is safe, 1 if records or committed offsets would not survive the outage, and 2 if that
 	// is unknown.
@@ -25,7 +25,7 @@ type OutagePlan struct {
 	Notes []string `json:"notes"`
 }
 
-// TopicFit is one topic of an OutagePlan; see advice.TopicFit.
+// TopicFit is one topic of an OutagePlan; see capacity.TopicFit.
 type TopicFit struct {
 	// Topic is the topic's name.
 	Topic string `json:"topic"`
@@ -67,7 +67,7 @@ type TopicFit struct {
 }
 
 // NewOutagePlan converts a plan and sets its exit code. A volume holds the raises unless it is full by horizon.
-func NewOutagePlan(plan advice.OutagePlan, outage model.Millis, horizon model.Instant) OutagePlan {
+func NewOutagePlan(plan capacity.OutagePlan, outage model.Millis, horizon model.Instant) OutagePlan {
 	out := OutagePlan{
 		OutageMs: int64(outage), Topics: make([]TopicFit, len(plan.Topics)), Volumes: volumesOf(plan.Volumes),
 		RaisesFit: volumesLast(&plan, horizon), Unsure: append([]string{}, plan.Unsure...), Notes: append([]string{}, plan.Notes...),
@@ -76,16 +76,16 @@ func NewOutagePlan(plan advice.OutagePlan, outage model.Millis, horizon model.In
 		out.Topics[i] = NewTopicFit(&plan.Topics[i])
 	}
 	switch {
-	case out.count(advice.TooShort) > 0, plan.OffsetsExpire:
+	case out.count(capacity.TooShort) > 0, plan.OffsetsExpire:
 		out.Exit = ExitRisk
 		out.Notes = append(out.Notes, plan.Unread...)
-	case out.count(advice.FitUnknown) > 0 || len(out.Unsure) > 0:
+	case out.count(capacity.FitUnknown) > 0 || len(out.Unsure) > 0:
 		out.Exit = ExitUnsure
 	}
 	return out
 }
 
-func (p OutagePlan) count(fit advice.Fit) (n int) {
+func (p OutagePlan) count(fit capacity.Fit) (n int) {
 	for i := range p.Topics {
 		if p.Topics[i].Fit == fit.String() {
 			n++
@@ -94,7 +94,7 @@ func (p OutagePlan) count(fit advice.Fit) (n int) {
 	return n
 }
 
-func volumesLast(plan *advice.OutagePlan, horizon model.Instant) *bool {
+func volumesLast(plan *capacity.OutagePlan, horizon model.Instant) *bool {
 	allKnown := len(plan.Volumes) > 0 && len(plan.Unread) == 0
 	for _, v := range plan.Volumes {
 		if v.Full.Or(model.Forever) <= horizon {
@@ -109,7 +109,7 @@ func volumesLast(plan *advice.OutagePlan, horizon model.Instant) *bool {
 }
 
 // NewTopicFit converts one topic of a plan.
-func NewTopicFit(t *advice.TopicFit) TopicFit {
+func NewTopicFit(t *capacity.TopicFit) TopicFit {
 	largest := t.Largest.Time
 	out := TopicFit{
 		Topic: t.Topic, Fit: t.Fit.String(), Reason: t.Reason, KeepsMs: LimitedTime(t.Keeps), SurvivesMs: LimitedTime(t.Survives),

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -60,7 +60,7 @@ func fitCells(topics []TopicFit) FitCells {
 	}
 	change := totalOf(topics, func(t TopicFit) total { return t.DiskChange.total() })
 	c.Needs, c.DiskChange = "raise to "+strings.Join(limits, ", "), "+"+change.bytes()
-	if first.Fit == advice.CanShorten.String() {
+	if first.Fit == capacity.CanShorten.String() {
 		c.Needs, c.DiskChange = "only "+limits[0], "-"+human.Bytes(-change.sum)
 	}
 	return c
@@ -191,7 +191,7 @@ func (t TopicFit) name() string { return t.Topic }
 func (p OutagePlan) writeShortenings(out *printer, limit int) {
 	var commands []string
 	for _, t := range p.Topics {
-		if t.Fit == advice.CanShorten.String() && len(commands) < limit {
+		if t.Fit == capacity.CanShorten.String() && len(commands) < limit {
 			commands = append(commands, t.Cells().WhatIf)
 		}
 	}
@@ -216,7 +216,7 @@ func (p OutagePlan) writeNotes(out *printer, reasons [][][]TopicFit, limit int) 
 		if len(alike) > 1 {
 			names += ", for reasons like that of " + first.Topic
 		}
-		if first.Fit == advice.FitUnknown.String() {
+		if first.Fit == capacity.FitUnknown.String() {
 			out.linef("cannot tell for %s: %s", names, first.Reason)
 		} else {
 			out.linef("do not shorten %s: %s", names, first.Reason)
@@ -231,24 +231,24 @@ func (p OutagePlan) Verdict() string {
 	var more, less total
 	for i := range p.Topics {
 		switch t := &p.Topics[i]; t.Fit {
-		case advice.TooShort.String():
+		case capacity.TooShort.String():
 			more.add(t.DiskChange.Get())
-		case advice.CanShorten.String():
+		case capacity.CanShorten.String():
 			less.add(-t.DiskChange.Or(0), true)
 		}
 	}
 	outage := "an outage of " + human.Duration(model.Millis(p.OutageMs))
 	text := "No topic is too short for " + outage + "."
 	switch {
-	case p.Exit == ExitRisk && p.count(advice.TooShort) == 0:
+	case p.Exit == ExitRisk && p.count(capacity.TooShort) == 0:
 		text = "Committed offsets would expire in " + outage + "."
 	case p.Exit == ExitUnsure:
 		text = "Cannot tell whether every topic is long enough for " + outage + "."
 	case p.Exit == ExitRisk:
 		text = fmt.Sprintf("Too short for %s: %s of %s. More disk needed: %s. %s",
-			outage, human.Int(p.count(advice.TooShort)), human.Count(len(p.Topics), "topic"), more.bytes(), p.room())
+			outage, human.Int(p.count(capacity.TooShort)), human.Count(len(p.Topics), "topic"), more.bytes(), p.room())
 	}
-	if n := p.count(advice.CanShorten); n > 0 {
+	if n := p.count(capacity.CanShorten); n > 0 {
 		text += fmt.Sprintf(" Shortening %s would free %s.", human.Count(n, "topic"), less.bytes())
 	}
 	return text

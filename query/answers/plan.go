@@ -3,7 +3,7 @@ package answers
 import (
 	"math"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/model"
 )
 
@@ -83,7 +83,7 @@ type Volume struct {
 
 // NewPlan converts a plan and sets its exit code. If the plan is for topics that were named, any caveat
 // about them gives ExitUnsure.
-func NewPlan(need advice.Need, namedTopics bool) Plan {
+func NewPlan(need capacity.Need, namedTopics bool) Plan {
 	out := Plan{Topics: []TopicNeed{}, Cluster: int64(need.Cluster), Volumes: volumesOf(need.Volumes), Unsure: append(append([]string{}, need.Unsure...), need.Unread...)}
 	out.WithinSeconds = float64(need.Within) / 1000
 	if namedTopics && len(need.Unsure) > 0 || len(need.Topics) == 0 || len(need.Unread) > 0 {
@@ -105,7 +105,7 @@ func NewPlan(need advice.Need, namedTopics bool) Plan {
 	return out
 }
 
-func volumesOf(volumes []advice.Volume) []Volume {
+func volumesOf(volumes []capacity.Volume) []Volume {
 	out := []Volume{}
 	for _, v := range volumes {
 		out = append(out, Volume{int32(v.Broker), v.Dir, number(v.Total), number(v.Free), number(v.Growth), When{v.Full}})
@@ -113,7 +113,7 @@ func volumesOf(volumes []advice.Volume) []Volume {
 	return out
 }
 
-func topicNeed(t advice.TopicNeed) TopicNeed {
+func topicNeed(t capacity.TopicNeed) TopicNeed {
 	out := TopicNeed{Topic: t.Topic, OnDisk: int64(t.OnDisk), Partitions: []PartitionNeed{}, Incomplete: t.Incomplete, Now: number(t.Now), ReadAt: When{t.ReadAt}}
 	for _, p := range t.Partitions {
 		surge, _ := p.Surge.Get()
@@ -129,7 +129,7 @@ func topicNeed(t advice.TopicNeed) TopicNeed {
 
 func roundRate(rate float64) float64 { return math.Round(rate*1000) / 1000 }
 
-func ruleOf(p advice.PartitionNeed) string {
+func ruleOf(p capacity.PartitionNeed) string {
 	switch {
 	case p.Unlimited:
 		return "none"

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -90,7 +90,7 @@ func (p Plan) splitUnsure() (unlimited, unsure []string) {
 		for _, n := range t.Partitions {
 			if n.Rule == none && !n.RateUnknown {
 				unlimited = append(unlimited, t.Topic)
-				isUnlimited[advice.PartitionCaveat(t.Topic, n.Partition, advice.NoLimit)] = true
+				isUnlimited[capacity.PartitionCaveat(t.Topic, n.Partition, capacity.NoLimit)] = true
 			}
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
@@ -174,12 +174,12 @@ func TestPlanSummary(t *testing.T) {
 
 // The state topic of protect is compacted, and gets a few bytes each second.
 func TestPlanWithASmallCompactedTopic(t *testing.T) {
-	state := advice.TopicNeed{Topic: "_retention_protect", OnDisk: 2048, Incomplete: true, Now: model.Known[model.Bytes](2048), Partitions: []advice.PartitionNeed{
+	state := capacity.TopicNeed{Topic: "_retention_protect", OnDisk: 2048, Incomplete: true, Now: model.Known[model.Bytes](2048), Partitions: []capacity.PartitionNeed{
 		{Rate: 9, Now: model.Known[model.Bytes](2048), Replicas: 1, Unlimited: true},
 	}}
-	need := advice.Need{
-		At: noon, Within: advice.PlanHorizon, Topics: []advice.TopicNeed{state, {Topic: "orders"}},
-		Volumes: []advice.Volume{{Dir: "/data", Free: model.Known[model.Bytes](1 << 40), Full: model.Known(model.Forever)}},
+	need := capacity.Need{
+		At: noon, Within: capacity.PlanHorizon, Topics: []capacity.TopicNeed{state, {Topic: "orders"}},
+		Volumes: []capacity.Volume{{Dir: "/data", Free: model.Known[model.Bytes](1 << 40), Full: model.Known(model.Forever)}},
 		Unsure:  []string{"_retention_protect/0: no retention limit applies, so it grows without bound"},
 	}
 	plan := answers.NewPlan(need, false)

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict/unread"
 )
@@ -171,8 +171,8 @@ type DiskReturn struct {
 	Incomplete bool `json:"incomplete,omitempty"`
 }
 
-// NewWhatIf converts outcomes and sets the exit code. factor and fromFile are as in their advice.Question.
-func NewWhatIf(outcomes []advice.Outcome, factor float64, fromFile bool) WhatIf {
+// NewWhatIf converts outcomes and sets the exit code. factor and fromFile are as in their whatif.Question.
+func NewWhatIf(outcomes []whatif.Outcome, factor float64, fromFile bool) WhatIf {
 	out := WhatIf{Topics: []Outcome{}, FromFile: fromFile}
 	for _, o := range outcomes {
 		if o.IsUnchanged {
@@ -239,7 +239,7 @@ func (o Outcome) isTooShort() bool { return o.Survives != nil && o.Survives.TooS
 // isNew reports whether a file has a topic that is yet to be created.
 func (o Outcome) isNew() bool { return o.NotFound && len(o.Unsure) == 0 }
 
-func outcomeOf(o advice.Outcome, factor float64) Outcome {
+func outcomeOf(o whatif.Outcome, factor float64) Outcome {
 	out := Outcome{
 		Topic: o.Topic, Deletes: o.Deletes, IsHarmless: o.IsHarmless, Empties: o.Empties, NotFound: o.NotFound,
 		Changes: []string{}, Partitions: []RetentionCheck{}, Losing: []Loss{}, Unsure: []string{}, Caveats: []Caveat{},
@@ -273,7 +273,7 @@ func outcomeOf(o advice.Outcome, factor float64) Outcome {
 	return out
 }
 
-func appendLosses(to []Loss, losses []advice.Loss) []Loss {
+func appendLosses(to []Loss, losses []whatif.Loss) []Loss {
 	to = slices.Grow(to, len(losses))
 	for _, l := range losses {
 		to = append(to, lossOf(l))
@@ -281,7 +281,7 @@ func appendLosses(to []Loss, losses []advice.Loss) []Loss {
 	return to
 }
 
-func lossOf(l advice.Loss) Loss {
+func lossOf(l whatif.Loss) Loss {
 	return Loss{
 		Group: l.Group, Status: statusOfLoss[l.Reason], Partition: l.Key.Partition, From: int64(l.From), To: int64(l.To),
 		Records: int64(l.Records()), Unread: int64(l.Unread), Bytes: int64(l.Bytes), UpTo: When{l.UpTo},
@@ -298,7 +298,7 @@ var statusOfLoss = map[unread.Reason]string{
 // isOfReader reports whether the group must read the lost records.
 func (l Loss) isOfReader() bool { return l.Status == "" }
 
-func retentionCheckOf(p advice.RetentionCheck) RetentionCheck {
+func retentionCheckOf(p whatif.RetentionCheck) RetentionCheck {
 	out := RetentionCheck{
 		Partition: p.Key.Partition, At: at(p.At), Latest: at(p.Latest), Start: int64(p.Start), After: int64(p.After),
 		Segments: p.Segments, Bytes: int64(p.Bytes), BytesAnyway: int64(p.BytesAnyway), UpTo: When{p.UpTo}, Rules: []string{},
@@ -310,7 +310,7 @@ func retentionCheckOf(p advice.RetentionCheck) RetentionCheck {
 	return out
 }
 
-func (d *DiskReturn) add(p advice.RetentionCheck) {
+func (d *DiskReturn) add(p whatif.RetentionCheck) {
 	if p.Segments == 0 {
 		return
 	}

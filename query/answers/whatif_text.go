@@ -8,7 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict/objection"
@@ -68,7 +69,7 @@ func (o Outcome) writeSurvival(p *printer) {
 	}
 	p.linef("Outage that its readers survive: %s now, and %s after the change.", s.BeforeMs.duration(), s.AfterMs.duration())
 	if s.ByOffsetsExpiry {
-		p.linef("Their committed offsets then expire, by %s.", advice.ByOffsetsExpiry)
+		p.linef("Their committed offsets then expire, by %s.", capacity.ByOffsetsExpiry)
 	}
 }
 
@@ -279,9 +280,9 @@ func lossRow(losses []Loss, now model.Instant) []string {
 func recordsText(losses ...Loss) string {
 	unread := human.Int(human.Sum(losses, func(l Loss) int64 { return l.Unread }))
 	switch losses[0].Cause {
-	case advice.CauseDeletion.String():
+	case whatif.CauseDeletion.String():
 		return unread + " unread, and all to come"
-	case advice.CauseCompaction.String():
+	case whatif.CauseCompaction.String():
 		return "up to " + unread + " unread"
 	}
 	return "about " + human.Int(lostRecords(losses)) + " of " + unread + " unread"
@@ -292,7 +293,7 @@ func lostRecords(losses []Loss) int64 {
 }
 
 func (l Loss) offsets() string {
-	if l.Cause == advice.CauseDeletion.String() {
+	if l.Cause == whatif.CauseDeletion.String() {
 		return fmt.Sprintf("from %d on", l.From)
 	}
 	return fmt.Sprintf("%d to %d", l.From, l.To-1)
@@ -300,10 +301,10 @@ func (l Loss) offsets() string {
 
 const atUsualLag = "at its usual lag"
 
-func (l Loss) isByHabit() bool { return l.Cause == advice.CauseHabit.String() }
+func (l Loss) isByHabit() bool { return l.Cause == whatif.CauseHabit.String() }
 
 func (l Loss) isByRetention() bool {
-	return l.Cause != advice.CauseCompaction.String() && l.Cause != advice.CauseDeletion.String()
+	return l.Cause != whatif.CauseCompaction.String() && l.Cause != whatif.CauseDeletion.String()
 }
 
 func (l Loss) who() string {
@@ -316,9 +317,9 @@ func (l Loss) who() string {
 // when returns the formatted time, or words for a loss that has no predictable time.
 func (l Loss) when(formatted string) string {
 	switch l.Cause {
-	case advice.CauseCompaction.String():
+	case whatif.CauseCompaction.String():
 		return "compaction may remove unread records"
-	case advice.CauseDeletion.String():
+	case whatif.CauseDeletion.String():
 		return "until the change"
 	}
 	return formatted

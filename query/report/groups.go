@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
@@ -68,7 +68,7 @@ type DeadGroup struct {
 
 // groups returns the selected groups, which are either in use or seem dead.
 func (m *maker) groups() (inUse []Group, dead []DeadGroup) {
-	fits := map[model.ReaderKey]*advice.ReaderFit{}
+	fits := map[model.ReaderKey]*capacity.ReaderFit{}
 	for _, topic := range m.plan.Topics {
 		for i := range topic.ByReader {
 			fits[model.ReaderKey{Group: topic.ByReader[i].Group, Topic: topic.Topic}] = &topic.ByReader[i]
@@ -96,7 +96,7 @@ func (m *maker) groups() (inUse []Group, dead []DeadGroup) {
 	return inUse, dead
 }
 
-func (m *maker) group(rows []view.TopicRow, fits map[model.ReaderKey]*advice.ReaderFit) Group {
+func (m *maker) group(rows []view.TopicRow, fits map[model.ReaderKey]*capacity.ReaderFit) Group {
 	g := Group{Group: view.LabelValue(rows[0].Group), survives: model.UnlimitedAge}
 	var lag verdict.Lag
 	for _, r := range rows {
@@ -104,7 +104,7 @@ func (m *maker) group(rows []view.TopicRow, fits map[model.ReaderKey]*advice.Rea
 		if since, isBehind := verdict.BehindSince(r.Verdict, m.Pair, m.at, m.Interval).Get(); isBehind {
 			g.BehindSince = when(min(since, g.BehindSince.Or(since)))
 		}
-		fit := cmp.Or(fits[r.Key()], &advice.ReaderFit{})
+		fit := cmp.Or(fits[r.Key()], &capacity.ReaderFit{})
 		if largest, at := fit.Peak(); int64(largest) > g.LargestLagMs {
 			g.LargestLagMs, g.LargestLagAt = int64(largest), when(at)
 		}
@@ -126,7 +126,7 @@ func (m *maker) group(rows []view.TopicRow, fits map[model.ReaderKey]*advice.Rea
 
 // deadGroup judges a group by all its topics. One that never joins may be running on an idle topic, so it needs unread records.
 // A job seems dead only once its run is longIdle overdue.
-func (m *maker) deadGroup(rows []view.TopicRow, fits map[model.ReaderKey]*advice.ReaderFit) (_ DeadGroup, seemsDead bool) {
+func (m *maker) deadGroup(rows []view.TopicRow, fits map[model.ReaderKey]*capacity.ReaderFit) (_ DeadGroup, seemsDead bool) {
 	idleSince, isEmpty := m.Report.IdleSince[rows[0].Group]
 	idle, isLong := m.idleFor(model.MaybeOf(idleSince, idleSince != 0), m.watched)
 	if !isEmpty || !isLong {

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/engine/history"
 	"kafka-retention-exporter/engine/view"
@@ -65,7 +65,7 @@ type maker struct {
 	*view.View
 	choice   *selector.Choice
 	from, at model.Instant
-	plan     advice.OutagePlan
+	plan     capacity.OutagePlan
 	// watched is for how long the exporter has known the cluster.
 	watched model.Millis
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query"
@@ -68,7 +68,7 @@ func (r *Report) Sections() []Section {
 	dead.Remark = strings.TrimSpace(dead.Remark + " This is a guess, so ask before you retire a group.")
 	dead.Path = "docs/guide/on-call.md#retire-a-group"
 	topics := section("topics", "Topics", r.Topics, maxOthers, Topic.line)
-	if slices.ContainsFunc(r.Topics, func(t Topic) bool { return t.Fit.Fit == advice.CanShorten.String() }) {
+	if slices.ContainsFunc(r.Topics, func(t Topic) bool { return t.Fit.Fit == capacity.CanShorten.String() }) {
 		topics.Remark = strings.TrimSpace(topics.Remark + " " + answers.ShorteningWarning)
 	}
 	return slices.DeleteFunc([]Section{
@@ -201,7 +201,7 @@ func (g Group) line() Line {
 	}
 	outage := sentence.Format("It may be down for %s, by %s on %s.", sentence.Words(survives), sentence.Words(g.LimitedBy), sentence.Name(g.LimitedOn))
 	switch {
-	case g.LimitedBy == advice.ByOffsetsExpiry:
+	case g.LimitedBy == capacity.ByOffsetsExpiry:
 		outage = sentence.Words("It may be down for " + survives + ", until its offsets expire.")
 	case g.LimitedBy == "" && g.isPartial:
 		outage = sentence.Words("How long it may be down is unknown.")
@@ -224,9 +224,9 @@ func (t Topic) line() Line {
 	cells := t.Fit.Cells()
 	var fit, unread, idle string
 	switch t.Fit.Fit {
-	case advice.TooShort.String():
+	case capacity.TooShort.String():
 		fit = "is too short for an outage of " + duration(model.MillisOf(query.DefaultOutage)) + " (" + cells.Needs + ", " + cells.DiskChange + ")"
-	case advice.CanShorten.String():
+	case capacity.CanShorten.String():
 		fit = "could be shorter (" + cells.Needs + ", " + cells.DiskChange + ")"
 	}
 	if t.HasNoReader {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict/alertconfig"
@@ -17,7 +17,7 @@ func TestAReportSaysWhatIsUncertain(t *testing.T) {
 		Incidents:  []Incident{{Group: "billing", Severity: alertconfig.Warning, Began: when(hour), IsInexact: true}},
 		Groups:     []Group{{Group: "billing", LagMs: answers.Number{Maybe: model.Known[int64](2 * hour)}, LagMarginMs: hour}},
 		DeadGroups: []DeadGroup{{Group: "old", IdleSince: when(hour)}},
-		Topics:     []Topic{{Fit: answers.TopicFit{Topic: "orders", Fit: advice.CanShorten.String(), Limits: map[string]int64{"retention.ms": hour}}}},
+		Topics:     []Topic{{Fit: answers.TopicFit{Topic: "orders", Fit: capacity.CanShorten.String(), Limits: map[string]int64{"retention.ms": hour}}}},
 		address:    "http://exporter",
 	}
 	text := r.Markdown()

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/query/answers"
 )
 
@@ -27,12 +27,12 @@ func (m *maker) topics() []Topic {
 		if idle, isLong := m.idleFor(fit.LastWritten, fit.Watched); isLong {
 			t.IdleMs = int64(idle)
 		}
-		if fit.Fit == advice.TooShort || fit.Fit == advice.CanShorten || t.HasNoReader || t.IdleMs > 0 {
+		if fit.Fit == capacity.TooShort || fit.Fit == capacity.CanShorten || t.HasNoReader || t.IdleMs > 0 {
 			t.Fit = answers.NewTopicFit(fit)
 			all = append(all, t)
 		}
 	}
-	rest := slices.IndexFunc(all, func(t Topic) bool { return t.Fit.Fit != advice.TooShort.String() })
+	rest := slices.IndexFunc(all, func(t Topic) bool { return t.Fit.Fit != capacity.TooShort.String() })
 	if rest >= 0 {
 		slices.SortStableFunc(all[rest:], func(a, b Topic) int { return cmp.Compare(b.Fit.Disk.Or(0), a.Fit.Disk.Or(0)) })
 	}

@@ -5,18 +5,18 @@ import (
 	"slices"
 	"testing"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/findings"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/test/stories/player"
 )
 
 // shortFindings plays a story, and returns the finding retention_short of each poll that has it, and whether the last one has.
-func shortFindings(t *testing.T, text string) (found []advice.Finding, isOpen bool) {
+func shortFindings(t *testing.T, text string) (found []findings.Finding, isOpen bool) {
 	t.Helper()
 	s := player.New()
 	s.Exporter.Polled = append(s.Exporter.Polled, func(r *engine.Result) {
-		i := slices.IndexFunc(r.Findings, func(f advice.Finding) bool { return f.Kind == advice.RetentionShort })
+		i := slices.IndexFunc(r.Findings, func(f findings.Finding) bool { return f.Kind == findings.RetentionShort })
 		if isOpen = i >= 0; isOpen {
 			found = append(found, r.Findings[i])
 		}

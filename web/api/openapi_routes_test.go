@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
@@ -147,7 +147,7 @@ func routes() []route {
 			parameters: slices.Concat(topicFilters, []parameter{
 				set,
 				optional("rate", "The write rate per partition, in bytes per second, such as `10MB`. Without it, the measured rate applies."),
-				optional("within", "A volume that fills up within this time counts as a risk.").withDefault(human.Duration(advice.PlanHorizon)),
+				optional("within", "A volume that fills up within this time counts as a risk.").withDefault(human.Duration(capacity.PlanHorizon)),
 				optional("outage", "For how long the readers stop, such as `3d`. It cannot be combined with `set` or `rate`."),
 			}),
 		},

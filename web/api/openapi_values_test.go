@@ -7,7 +7,9 @@ import (
 	"reflect"
 	"slices"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
+	"kafka-retention-exporter/advice/findings"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
@@ -36,7 +38,7 @@ func fixedLists(s source) map[string][]string {
 		"Alert.reason":                slices.Concat(reasons, s.stringsNamed(inVerdict, "UnknownPartition", "skippedReason", "expiredReason", "needsResetReason")),
 		"Alert.severity":              severities,
 		"Alert.status":                notExpected,
-		"Finding.finding":             labelsFrom(s, advice.InertRetention),
+		"Finding.finding":             labelsFrom(s, findings.InertRetention),
 		"Forecasts.forecasts_unknown": reasons,
 		"LossRecord.evidence":         {"observed", "inferred"},
 		"Pair.basis":                  logs.Basis(math.MaxUint8).Names(),
@@ -52,7 +54,7 @@ func fixedLists(s source) map[string][]string {
 		"Risk.rule":                   slices.Concat(limits, []string{""}),
 		"Risk.state":                  s.stringsNamed(inAnswers, "stateLost", "stateAtRisk", "stateAtRiskIfStopped"),
 		"Risk.status":                 statuses,
-		"TopicFit.fit":                labelsFrom(s, advice.TooShort),
+		"TopicFit.fit":                labelsFrom(s, capacity.TooShort),
 		"TopicFit.rule":               limits,
 		"UnknownGroup.reason":         reasons,
 		"Unsure.reason":               slices.Concat(reasons, s.stringsNamed(inVerdict, "expiryUnknown", "possibleSkip")),
@@ -61,7 +63,7 @@ func fixedLists(s source) map[string][]string {
 		"Verdict.required_by":         requirementSources(s),
 		"Verdict.risk":                orNone(s.stringsOf(reflect.TypeFor[verdict.Risk]())),
 		"Verdict.severity":            orNone(severities),
-		"WhatIfLoss.cause":            labelsFrom(s, advice.CauseNextCheck),
+		"WhatIfLoss.cause":            labelsFrom(s, whatif.CauseNextCheck),
 		"WhatIfLoss.status":           {"abandoned", "expired", "left", "never_committed", "remainder", "visitor"},
 	}
 }

@@ -8,7 +8,8 @@ import (
 	"net/url"
 	"strconv"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/internal/jsonstream"
@@ -111,7 +112,7 @@ func (s *Server) whatIf(ctx context.Context, v *view.View, params url.Values) (a
 		return nil, err
 	}
 	return query.WhatIf(ctx, v.Fresh(), s.Now(), s.Logs, query.WhatIfRequest{
-		Proposals: []advice.Proposal{{Topic: topic, Changes: changes, Deletes: deletes, Resource: params.Get("resource")}},
+		Proposals: []whatif.Proposal{{Topic: topic, Changes: changes, Deletes: deletes, Resource: params.Get("resource")}},
 		FromFile:  fromFile, Factor: factor, Outage: model.MillisOf(outage),
 		AcceptLoss: params["accept_loss"], AcceptNoReader: params["accept_no_reader"],
 	}), nil
@@ -126,7 +127,7 @@ func (s *Server) plan(_ context.Context, v *view.View, params url.Values) (any, 
 	if err != nil {
 		return nil, err
 	}
-	within, err := param(params, "within", advice.PlanHorizon.Duration(), input.PositiveDuration)
+	within, err := param(params, "within", capacity.PlanHorizon.Duration(), input.PositiveDuration)
 	if err != nil {
 		return nil, err
 	}

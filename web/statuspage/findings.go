@@ -1,7 +1,7 @@
 package statuspage
 
 import (
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/findings"
 	"kafka-retention-exporter/internal/human"
 )
 
@@ -21,7 +21,7 @@ type findingList struct {
 }
 
 type findingKind struct {
-	Kind     advice.Kind
+	Kind     findings.Kind
 	Count    int
 	Topics   string
 	Findings []findingText
@@ -30,14 +30,14 @@ type findingKind struct {
 }
 
 type findingText struct {
-	advice.Finding
+	findings.Finding
 	Change configChange
 }
 
 // findingList folds by kind the findings on the wanted topics.
 func (s scene) findingList(wanted func(topic string) bool, showHarmless bool, toggleURL string) findingList {
 	list := findingList{Shown: showHarmless, ToggleURL: toggleURL}
-	byKind := map[advice.Kind][]advice.Finding{}
+	byKind := map[findings.Kind][]findings.Finding{}
 	for _, f := range s.Findings {
 		if !wanted(f.Topic) {
 			continue
@@ -49,7 +49,7 @@ func (s scene) findingList(wanted func(topic string) bool, showHarmless bool, to
 			byKind[f.Kind] = append(byKind[f.Kind], f)
 		}
 	}
-	for _, kind := range advice.Kinds() {
+	for _, kind := range findings.Kinds() {
 		found := byKind[kind]
 		if len(found) == 0 {
 			continue

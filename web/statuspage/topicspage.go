@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/internal/human"
 	parse "kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/internal/shell"
@@ -45,7 +45,7 @@ type fitRow struct {
 	Extension                                                       *extensionText // This is nil unless protect has raised the topic. The cells go by the original limits.
 }
 
-var fitLevels = map[string]string{advice.TooShort.String(): "level-warning", advice.CanShorten.String(): "level-info"}
+var fitLevels = map[string]string{capacity.TooShort.String(): "level-warning", capacity.CanShorten.String(): "level-info"}
 
 // ServeTopics shows the retention that each topic needs for an outage.
 func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
@@ -62,7 +62,7 @@ func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
 		p.render(w, req, s.Login(), http.StatusBadRequest, "topics.html", page)
 		return
 	}
-	page.Plan = queries.PlanOutage(s.Fresh(), p.cfg.Now(), queries.Filter{Selector: only}, outage, advice.PlanHorizon.Duration())
+	page.Plan = queries.PlanOutage(s.Fresh(), p.cfg.Now(), queries.Filter{Selector: only}, outage, capacity.PlanHorizon.Duration())
 	number, _ := strconv.Atoi(params.Get("page")) // Anything else shows the first page.
 	var shown []answers.TopicFit
 	shown, page.Pages = paginate(page.Plan.Topics, "topic", topicsPerPage, number, func(n int) string {
@@ -85,10 +85,10 @@ func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
 			row.LastWritten = human.Duration(p.cfg.Now().Sub(at)) + " ago"
 		}
 		switch {
-		case t.Fit == advice.CanShorten.String():
+		case t.Fit == capacity.CanShorten.String():
 			page.Warning = answers.ShorteningWarning
 			row.Command = shell.Text(`kafka-retention-exporter whatif --from="$EXPORTER" ` + row.WhatIf)
-		case t.Fit == advice.TooShort.String() && row.Extension == nil: // The command could lower an extended limit.
+		case t.Fit == capacity.TooShort.String() && row.Extension == nil: // The command could lower an extended limit.
 			row.Command = raiseCommand(t, s.Snapshot.Topics[t.Topic])
 		case isKeptForAReason(t) && shared[t.Reason]:
 			row.Reason = ""
@@ -102,7 +102,7 @@ func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
 }
 
 func isKeptForAReason(t answers.TopicFit) bool {
-	return t.Reason != "" && t.Fit == advice.Enough.String()
+	return t.Reason != "" && t.Fit == capacity.Enough.String()
 }
 
 // noteSharedReasons states each reason against shortening that several topics have, and returns those reasons.

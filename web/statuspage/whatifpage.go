@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/model"
 	queries "kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
@@ -86,7 +87,7 @@ func (p *Pages) try(ctx context.Context, s scene, topic string, changes []advice
 	_ = whatIf.Summary(&text, now) // A Builder does not fail.
 	answer := &trialAnswer{Level: levelByExit[whatIf.Exit], Verdict: whatIf.Verdict(), Text: text.String()}
 	only := queries.Filter{Topics: model.Select(topic)}
-	disk := queries.Plan(result, now, only, 0, changes, advice.PlanHorizon.Duration())
+	disk := queries.Plan(result, now, only, 0, changes, capacity.PlanHorizon.Duration())
 	answer.Disk = disk.BeforeAndAfter(queries.Plan(result, now, only, 0, nil, 0))
 	if fillsAVolume := disk.Exit == answers.ExitRisk; fillsAVolume && whatIf.Exit == answers.ExitSafe {
 		answer.Level = levelByExit[answers.ExitUnsure]

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/selector"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
@@ -55,7 +55,7 @@ func (s settling) compare(t *testing.T, c *kafkatest.Cluster) {
 	for topic := range s.topics {
 		t.Run("plan/"+topic, func(t *testing.T) {
 			cluster.Select(selector.Selector{Topics: model.Select(topic)})
-			plan, err := cluster.Plan(c.Context(waitTimeout), 0, nil, advice.PlanHorizon.Duration())
+			plan, err := cluster.Plan(c.Context(waitTimeout), 0, nil, capacity.PlanHorizon.Duration())
 			if err != nil || len(plan.Topics) != 1 || len(plan.Topics[0].Partitions) != 1 {
 				t.Fatalf("%+v: %v", plan, err)
 			}

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/findings"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/watch"
 )
@@ -45,9 +45,9 @@ func TestFilesThatDisagree(t *testing.T) {
 	for i := range 4 {
 		found := map[string]bool{}
 		polled := copied.Poll(ctx)
-		findings, _ := advice.Review(nil, polled.Snapshot, polled.Report, nil, polled.Report.At)
-		for _, f := range findings {
-			if f.Kind == advice.FilesDisagree {
+		found := findings.Review(nil, polled.Snapshot, polled.Report, nil, polled.Report.At)
+		for _, f := range found {
+			if f.Kind == findings.FilesDisagree {
 				found[f.Topic] = true
 			}
 		}

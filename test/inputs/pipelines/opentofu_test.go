@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/cli/topicfile"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/tier"
@@ -28,14 +28,14 @@ func applied(t *testing.T, environment []string) *repository {
 	return r
 }
 
-func read(text string) ([]advice.Proposal, []string, error) {
+func read(text string) ([]whatif.Proposal, []string, error) {
 	return topicfile.Read([]string{"-"}, nil, strings.NewReader(text))
 }
 
 func TestPlansOfOpenTofu(t *testing.T) {
 	tier.Full(t)
 	r := applied(t, nil)
-	readPlan := func(flags string) ([]advice.Proposal, []string, error) {
+	readPlan := func(flags string) ([]whatif.Proposal, []string, error) {
 		return read(r.run("terraform plan -out=plan "+flags+` >/dev/null && terraform show -json plan | jq "$1"`, asKafkaTopic))
 	}
 

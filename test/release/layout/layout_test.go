@@ -44,6 +44,9 @@ func allows(folders []string, pkg, imported string) bool {
 		if doesNoIO && within(ours, "internal/input", "connection", "collector") {
 			return false
 		}
+		if within(pkg, "advice") && within(ours, "advice/findings", "advice/capacity", "advice/whatif") {
+			return pkg == "advice/whatif" && ours == "advice/capacity"
+		}
 		return slices.Contains(folders[:rank+1], folderOf(ours))
 	}
 	isThirdParty := strings.Contains(imported, ".")
@@ -108,13 +111,14 @@ func TestEachFolderHasADocFile(t *testing.T) {
 func TestForbiddenImportsAreRejected(t *testing.T) {
 	folders := order(t)
 	for pkg, paths := range map[string][]string{
-		"model":         {module + "/predictor", "os", "gopkg.in/yaml.v3"},
-		"predictor":     {module + "/collector", module + "/internal/input", module + "/verdict/alertconfig", "net/http"},
-		"advice":        {module + "/exporter", "github.com/twmb/franz-go/pkg/kmsg"},
-		"query/answers": {"github.com/alecthomas/kingpin/v2", module + "/web/api"},
-		"collector":     {module + "/predictor", "github.com/prometheus/client_golang/prometheus"},
-		"exporter":      {module + "/cli", "github.com/twmb/franz-go/pkg/kmsg"},
-		"cli":           {module + "/test/helpers/kafka"},
+		"model":           {module + "/predictor", "os", "gopkg.in/yaml.v3"},
+		"predictor":       {module + "/collector", module + "/internal/input", module + "/verdict/alertconfig", "net/http"},
+		"advice":          {module + "/exporter", "github.com/twmb/franz-go/pkg/kmsg"},
+		"advice/capacity": {module + "/advice/whatif", module + "/advice/findings"},
+		"query/answers":   {"github.com/alecthomas/kingpin/v2", module + "/web/api"},
+		"collector":       {module + "/predictor", "github.com/prometheus/client_golang/prometheus"},
+		"exporter":        {module + "/cli", "github.com/twmb/franz-go/pkg/kmsg"},
+		"cli":             {module + "/test/helpers/kafka"},
 	} {
 		for _, path := range paths {
 			if allows(folders, pkg, path) {

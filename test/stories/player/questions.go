@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
+	"kafka-retention-exporter/advice/findings"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query"
@@ -116,7 +118,7 @@ func (s *Story) printWhatIf(args []string) error {
 
 // PlanOutage does what plan --outage does.
 func (s *Story) PlanOutage(outage model.Millis) answers.OutagePlan {
-	return query.PlanOutage(s.Exporter.Engine.Last(), s.Now, query.Filter{}, outage.Duration(), advice.PlanHorizon.Duration())
+	return query.PlanOutage(s.Exporter.Engine.Last(), s.Now, query.Filter{}, outage.Duration(), capacity.PlanHorizon.Duration())
 }
 
 func (s *Story) printOutage(args []string) error {
@@ -149,18 +151,18 @@ func (s *Story) CheckAnswersAgree() (err error) {
 
 func (s *Story) contradictsPlan(fit answers.TopicFit) string {
 	suffices := func(fit answers.TopicFit) bool {
-		return fit.Fit == advice.Enough.String() || fit.Fit == advice.CanShorten.String()
+		return fit.Fit == capacity.Enough.String() || fit.Fit == capacity.CanShorten.String()
 	}
 	for _, loss := range s.WhatIf(fit.Topic).Topics[0].Losing {
 		if suffices(fit) {
 			return fmt.Sprintf("whatif says that %s loses by %s under the present limits", loss.Group, loss.Cause)
 		}
 	}
-	if survives := fit.SurvivesMs.Or(-1); fit.Fit == advice.TooShort.String() && (survives < 0 || survives >= int64(judges.LongWeekend)) {
+	if survives := fit.SurvivesMs.Or(-1); fit.Fit == capacity.TooShort.String() && (survives < 0 || survives >= int64(judges.LongWeekend)) {
 		return "says that it survives the outage"
 	}
 	// The finding says that a lag takes over half of the retention, so an outage of the other half cannot be survived.
-	isShort := func(f advice.Finding) bool { return f.Topic == fit.Topic && f.Kind == advice.RetentionShort }
+	isShort := func(f findings.Finding) bool { return f.Topic == fit.Topic && f.Kind == findings.RetentionShort }
 	if slices.ContainsFunc(s.Exporter.Engine.Last().Findings, isShort) && fit.KeepsMs.Or(-1) > 0 {
 		for _, other := range s.PlanOutage(model.Millis(fit.KeepsMs.Or(0) * 6 / 10)).Topics {
 			if other.Topic == fit.Topic && suffices(other) {

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query"
@@ -52,7 +52,7 @@ func newPlanScript(seed uint64, weekend float64) *planScript {
 func (s *planScript) plan(story *player.Story, rate float64) answers.TopicNeed {
 	changes, err := query.ParseChanges([]string{fmt.Sprint("retention.ms=", int64(s.planned))})
 	story.Out.Fail(err)
-	return query.Plan(story.Exporter.Engine.Last(), story.Now, query.Filter{}, rate, changes, advice.PlanHorizon.Duration()).Topics[0]
+	return query.Plan(story.Exporter.Engine.Last(), story.Now, query.Filter{}, rate, changes, capacity.PlanHorizon.Duration()).Topics[0]
 }
 
 // TestPlansOfDailyTraffic requires that a plan is at most a fifth below the size that the log then reaches.

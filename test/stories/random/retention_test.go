@@ -9,7 +9,7 @@ import (
 	"sync"
 	"testing"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/sim"
@@ -154,7 +154,7 @@ func (r *retentionRun) followWhatIf() error {
 
 func (r *retentionRun) followPlan() error {
 	script := r.replayWithoutExpiry()
-	makesPromise := r.askAt >= 15*sim.Day && r.fit.Fit != advice.FitUnknown.String()
+	makesPromise := r.askAt >= 15*sim.Day && r.fit.Fit != capacity.FitUnknown.String()
 	var all, promised []string
 	for _, reader := range r.readers {
 		copies := script.addOutages(reader)
@@ -188,7 +188,7 @@ func (u *usefulness) add(r *retentionRun) {
 	allRun := !r.hasRetired && r.longestPause() < week // The offsets of a rarer job expire.
 	if keepsTwice && allRun && r.askAt == longestWatch {
 		u.tooLong++
-		if r.fit.Fit == advice.CanShorten.String() {
+		if r.fit.Fit == capacity.CanShorten.String() {
 			u.offeredSaving++
 		}
 	}
