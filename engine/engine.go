@@ -256,7 +256,7 @@ func (e *Engine) followRaises(r *Result) {
 // addFindings sets r.Findings, the advice on topic configs, and r.Volumes, the forecasts of broker disk usage. r's
 // verdicts and totals must already be set.
 func (r *Result) addFindings() {
-	r.Findings = findings.Review(r.Verdicts, r.Snapshot, r.Report, r.Lags, r.Report.At)
+	r.Findings = findings.Review(r.Verdicts, r.Snapshot, r.Report, r.Lags, r.Habits.Traffic, r.Report.At)
 	r.Volumes = capacity.Volumes(r.Snapshot, r.Report, r.Report.At)
 }
 

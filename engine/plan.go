@@ -58,6 +58,7 @@ func (r *Result) verdictInput() verdict.Input {
 	return verdict.Input{
 		Snapshot: r.Snapshot, Report: r.Report, Part: r.Part, Settings: r.Settings, Poll: r.Interval, MaxAge: r.MaxAge,
 		Changes: plan.Changes{Extensions: r.Protection.Extensions(), Lowered: r.lowered, Raised: raised, EndedRaises: r.endedRaises},
+		Traffic: r.Habits.Traffic,
 		// These say which groups protect looks after, and what it will do for them.
 		Protected: r.Protection.Protects, Cover: r.Protection.CoverOf,
 	}

@@ -54,7 +54,7 @@ func TestAPlanAndProtectExpectTheSameGrowth(t *testing.T) {
 				Topics:     map[string]model.Topic{"orders": {Partitions: 1, Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(settings, now)}}},
 				Partitions: model.PartitionsOf(model.Partition{Key: key, Leader: 1, Replicas: []model.BrokerID{1, 2}, Oldest: model.ReadAt(oldest, now)}),
 			}
-			planned := disks.NewBudget(s).Topic(s, report, "orders", present)
+			planned := disks.NewBudget(s).Topic(s, report, nil, "orders", present)
 			planned.Reserve(topicconfig.Limits{})
 
 			// A tenth of the total space is the fifth of the free space that a plan leaves.

@@ -89,7 +89,7 @@ func Plan(r *engine.Result, now model.Instant, filter Filter, rate float64, chan
 	}
 	need := capacity.Need{Unsure: []string{noTopicMatches}}
 	if topics, isEmpty := filter.topics(r); !isEmpty {
-		need = capacity.Plan(r.Snapshot, r.Report, topics, override, changes, now)
+		need = capacity.Plan(r.Snapshot, r.Report, r.Habits.Traffic, topics, override, changes, now)
 	}
 	need.Within = model.MillisOf(within)
 	return answers.NewPlan(need, len(filter.Topics) > 0)

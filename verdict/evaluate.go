@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/predictor/remembered"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/disks"
 	"kafka-retention-exporter/verdict/plan"
 	"kafka-retention-exporter/verdict/unread"
 )
@@ -40,6 +41,8 @@ type Input struct {
 	Address string
 	// Changes says which retentions were raised or lowered lately.
 	Changes plan.Changes
+	// Traffic sizes the raises. It may be nil.
+	Traffic disks.TrafficOf
 	// ForecastRemembered returns the forecasts for a group of Report.Remembered. Only a [Planner] calls it, and it may be nil.
 	ForecastRemembered func(*remembered.Group, model.Instant) []forecast.Pair
 	// Judged is called with each finished verdict and the forecasts that it was made from, which spares the caller from

@@ -44,7 +44,7 @@ func NewPlanner(in Input, verdicts []Verdict) Planner {
 func (in *Input) newPlanner() *plan.Planner {
 	return plan.NewPlanner(plan.Input{
 		Snapshot: in.snapshot(), Report: in.Report, Readers: in.requirements(), Part: in.Part, MaxAge: in.MaxAge,
-		Cover: in.coverOf, Headroom: in.headroom, Changes: in.Changes, ForecastRemembered: in.ForecastRemembered,
+		Cover: in.coverOf, Headroom: in.headroom, Changes: in.Changes, Traffic: in.Traffic, ForecastRemembered: in.ForecastRemembered,
 	})
 }
 

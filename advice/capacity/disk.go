@@ -60,8 +60,8 @@ type PartitionNeed struct {
 	disks.Steady
 	Unlimited   bool // no limit applies
 	RateUnknown bool // Rate is 0 for lack of a measurement
-	// MeanRate and DayRate are the measured rates, of which Rate is the higher unless it was given.
-	MeanRate, DayRate model.Maybe[float64]
+	// Measured is zero if Rate was given.
+	Measured disks.Rate
 	// Surge is the present traffic, if that is far above the usual rate. Rate is the mean of a longer time.
 	Surge model.Maybe[logs.Surge]
 }
@@ -69,17 +69,19 @@ type PartitionNeed struct {
 // Plan computes the steady-state disk usage of the selected topics
 // after the given changes. If rate (bytes per second and partition) is known, it replaces the
 // observed rate.
-func Plan(s *model.Snapshot, report *forecast.Report, topics model.Selection, rate model.Maybe[float64], changes []advice.Change, now model.Instant) Need {
+func Plan(s *model.Snapshot, report *forecast.Report, traffic disks.TrafficOf, topics model.Selection, rate model.Maybe[float64], changes []advice.Change, now model.Instant) Need {
 	out := Need{At: now, Within: PlanHorizon}
 	if s == nil || report == nil {
 		return out
 	}
-	assumed, dirs, isChosen := overrides{rate, changes, now}, logDirsOf(s), topics.Matcher()
+	dirs, isChosen := logDirsOf(s), topics.Matcher()
 	for t := range advice.TopicsOf(s, report) {
+		assumed := overrides{rates: traffic.Rates(s, report, t.Name)}
 		if !isChosen(t.Name) {
-			dirs.add(s, t, overrides{plannedAt: now})
+			dirs.add(s, t, assumed)
 			continue
 		}
+		assumed.rate, assumed.changes = rate, changes
 		dirs.add(s, t, assumed)
 		need, unsure := topicNeed(t, s, assumed)
 		out.Topics, out.Unsure = append(out.Topics, need), append(out.Unsure, unsure...)
@@ -184,16 +186,19 @@ func PartitionCaveat(topic string, partition int32, caveat string) string {
 
 // partitionNeed returns the partition's steady state, or else its present size and the reason.
 func partitionNeed(p *advice.Partition, s *model.Snapshot, assumed overrides) (need PartitionNeed, caveat string) {
-	set, seen := assumed.apply(p, p.Config)
+	log := assumed.apply(p, p.Config)
 	size, sized := p.Size.Get()
+	if end, _ := p.End.Get(); size.Bytes == 0 && end > size.EndAfter {
+		sized = false // The size was read before the first record arrived.
+	}
 	need = PartitionNeed{
-		Key: p.Key, Rate: seen.Or(0), RateUnknown: !seen.IsKnown(), Now: model.MaybeOf(size.Bytes, sized), Replicas: max(1, len(p.Replicas)),
+		Key: p.Key, Rate: log.Rate.Or(0), RateUnknown: !log.Rate.IsKnown(), Now: model.MaybeOf(size.Bytes, sized), Replicas: max(1, len(p.Replicas)),
 		Least: size.Bytes, Mean: size.Bytes, Most: size.Bytes, OnDisk: size.Bytes, Surge: p.Surge,
 	}
 	if !assumed.rate.IsKnown() {
-		need.MeanRate, need.DayRate = p.ByteRate, p.DayRate
+		need.Measured = assumed.rates.Of(p.Key.Partition)
 	}
-	log := disks.Log{Settings: set, Rate: model.Known(need.Rate), CheckInterval: s.Brokers[p.Leader].CheckInterval(set.Policy)}
+	log.Rate, log.CheckInterval = model.Known(need.Rate), s.Brokers[p.Leader].CheckInterval(log.Settings.Policy)
 	steady, bounded := log.Steady()
 	need.Unlimited = p.ConfigKnown && !bounded
 	switch {

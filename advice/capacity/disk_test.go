@@ -15,7 +15,7 @@ import (
 
 func TestPlanCountsReplicas(t *testing.T) {
 	c := advicetest.Healthy()
-	need := capacity.Plan(c.Snapshot(), c.Report(), model.Select("t"), model.Maybe[float64]{}, nil, noon)
+	need := capacity.Plan(c.Snapshot(), c.Report(), nil, model.Select("t"), model.Maybe[float64]{}, nil, noon)
 	if len(need.Topics) != 1 || len(need.Topics[0].Partitions) != 1 || len(need.Unsure) > 0 {
 		t.Fatalf("%+v", need)
 	}
@@ -23,11 +23,11 @@ func TestPlanCountsReplicas(t *testing.T) {
 	if p.Replicas != 2 || need.Cluster != 2*p.OnDisk || p.Least != 86_400_000 {
 		t.Errorf("%+v, cluster %d", p, need.Cluster)
 	}
-	given := capacity.Plan(c.Snapshot(), c.Report(), model.Select("t"), model.Known(2000.0), nil, noon)
+	given := capacity.Plan(c.Snapshot(), c.Report(), nil, model.Select("t"), model.Known(2000.0), nil, noon)
 	if got := given.Topics[0].Partitions[0].Least; got != 2*p.Least {
 		t.Errorf("at twice the rate %d, want %d", got, 2*p.Least)
 	}
-	if missing := capacity.Plan(c.Snapshot(), c.Report(), model.Select("other"), model.Maybe[float64]{}, nil, noon); len(missing.Unsure) != 1 {
+	if missing := capacity.Plan(c.Snapshot(), c.Report(), nil, model.Select("other"), model.Maybe[float64]{}, nil, noon); len(missing.Unsure) != 1 {
 		t.Errorf("no such topic: %+v", missing)
 	}
 }
@@ -40,13 +40,13 @@ func TestPlanWithChangesCountsThemOnTheVolumes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	need := capacity.Plan(c.Snapshot(), c.Report(), model.Select("t"), model.Maybe[float64]{}, []advice.Change{change}, noon)
+	need := capacity.Plan(c.Snapshot(), c.Report(), nil, model.Select("t"), model.Maybe[float64]{}, []advice.Change{change}, noon)
 	if fits, known := need.Volumes[0].Fits().Get(); !known || fits {
 		t.Errorf("%d GiB fit into %+v", need.Topics[0].OnDisk/gib, need.Volumes[0])
 	}
 	whole := need.Topics[0].OnDisk
 	c.Configure(func(s *model.Settings) { s.Tiered, s.LocalRetentionMs = true, hour })
-	if local := capacity.Plan(c.Snapshot(), c.Report(), model.Select("t"), model.Maybe[float64]{}, []advice.Change{change}, noon).Topics[0].OnDisk; local > whole/20 {
+	if local := capacity.Plan(c.Snapshot(), c.Report(), nil, model.Select("t"), model.Maybe[float64]{}, []advice.Change{change}, noon).Topics[0].OnDisk; local > whole/20 {
 		t.Errorf("a tiered topic needs %d GiB on disk, the whole %d", local/gib, whole/gib)
 	}
 }
@@ -67,7 +67,7 @@ func TestPlanCountsALogWithoutASteadyStateAtItsPresentSize(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := advicetest.Healthy()
 			c.mutate(w)
-			encoded, err := json.Marshal(answers.NewPlan(capacity.Plan(w.Snapshot(), w.Report(), nil, model.Maybe[float64]{}, nil, noon), false))
+			encoded, err := json.Marshal(answers.NewPlan(capacity.Plan(w.Snapshot(), w.Report(), nil, nil, model.Maybe[float64]{}, nil, noon), false))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -63,7 +63,7 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *forecast.Report, no
 	named := map[readers.Standing][]string{}
 	var watched model.Millis
 	for t := range advice.TopicsOf(s, report) {
-		raises := overrides{plannedAt: now}
+		raises := overrides{rates: q.Usage(t.Name).Rates}
 		if isChosen(t.Name) {
 			sizing := sizing{OutageQuestion: q, topic: t, known: q.Usage(t.Name), seesAllGroups: seesAllGroups}
 			fit := sizing.fit(s, now)

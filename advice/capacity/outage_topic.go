@@ -102,7 +102,7 @@ func (z *sizing) fit(s *model.Snapshot, now model.Instant) TopicFit {
 			out.Limits[string(k)] = value
 		}
 	}
-	out.DiskChange = diskChange(z.topic, s, out, now)
+	out.DiskChange = diskChange(z.topic, s, out, z.known.Rates)
 	if savesNothing := out.Fit == CanShorten && out.DiskChange.Or(0) >= 0; savesNothing {
 		out.Fit, out.Needs, out.Limits, out.DiskChange = Enough, nil, nil, model.Maybe[model.Bytes]{}
 	}

@@ -26,7 +26,7 @@ func TestPlanFailsOnlyWithinItsHorizon(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := advicetest.Healthy()
 			w.Configure(func(s *model.Settings) { s.Policy = model.PolicyCompact })
-			need := capacity.Plan(w.Snapshot(), w.Report(), nil, model.Known(c.rate), nil, noon)
+			need := capacity.Plan(w.Snapshot(), w.Report(), nil, nil, model.Known(c.rate), nil, noon)
 			need.Within = cmp.Or(c.within, need.Within)
 			plan := answers.NewPlan(need, false)
 			var text strings.Builder

@@ -33,7 +33,7 @@ func TestUnreadLogDirsMakeThePlanUnsure(t *testing.T) {
 				s.Brokers[id] = b
 			}
 			for _, topic := range []string{"", "t"} {
-				plan := answers.NewPlan(capacity.Plan(s, k.Report(), model.Select(topic), model.Known(1000.0), nil, noon), topic != "")
+				plan := answers.NewPlan(capacity.Plan(s, k.Report(), nil, model.Select(topic), model.Known(1000.0), nil, noon), topic != "")
 				if warnings := strings.Join(plan.Unsure, "; "); (plan.Exit == answers.ExitSafe) != (c.want == "") || !strings.Contains(warnings, c.want) {
 					t.Errorf("topic %q: exit %d, %q", topic, plan.Exit, warnings)
 				}

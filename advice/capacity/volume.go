@@ -38,32 +38,17 @@ func Volumes(s *model.Snapshot, report *forecast.Report, now model.Instant) []Vo
 type overrides struct {
 	rate    model.Maybe[float64]
 	changes []advice.Change
-	// plannedAt, if set, asks for the rate that [plannedRate] gives for that time.
-	plannedAt model.Instant
+	rates   disks.Rates // These are the rates to plan with, or nil.
 }
 
-// apply returns the config and the rate to plan with.
-func (o overrides) apply(p *advice.Partition, s model.Settings) (model.Settings, model.Maybe[float64]) {
-	rate := p.ByteRate
-	if o.plannedAt != 0 {
-		rate = plannedRate(p, o.plannedAt)
+// apply returns a partition's log under some settings, with the assumed changes and rate.
+func (o overrides) apply(p *advice.Partition, s model.Settings) disks.Log {
+	log := disks.Log{Settings: advice.ApplyChanges(s, o.changes), Rate: cmp.Or(o.rate, p.ByteRate)}
+	if o.rates != nil && !o.rate.IsKnown() {
+		r := o.rates.Of(p.Key.Partition)
+		log.Rate, log.Busiest = r.Planned, r.Busiest
 	}
-	return advice.ApplyChanges(s, o.changes), cmp.Or(o.rate, rate)
-}
-
-// idleWeek is the time without a record after which a log is not expected to grow.
-const idleWeek = model.Millis(7 * 24 * 3_600_000)
-
-// plannedRate returns the higher of the mean rate and that of the last day, so that neither a night nor a quiet past hides growth.
-func plannedRate(p *advice.Partition, now model.Instant) model.Maybe[float64] {
-	lastWritten := cmp.Or(p.Rose, p.Newest).Or(now)
-	if now.Sub(lastWritten) > idleWeek && p.DayRate.Or(0) == 0 {
-		return model.Known(0.0)
-	}
-	if p.DayRate.Or(0) > p.ByteRate.Or(0) {
-		return p.DayRate
-	}
-	return p.ByteRate
+	return log
 }
 
 // logDirs collects the growing logs of each broker's log dirs, one topic at a time.
@@ -117,7 +102,7 @@ func (dirs logDirs) addLedElsewhere(s *model.Snapshot, t *advice.Topic, assumed 
 				if size, hosted := dir.Replicas[key]; hosted && dir.known {
 					rate := cmp.Or(rateForSize(t, size, assumed), rateOnDisk(s, key))
 					p := advice.Partition{Key: key, Leader: s.Beside.Or(0), ByteRate: rate}
-					dir.known = dir.add(t, &p, size, assumed)
+					dir.known = dir.add(t, &p, size, overrides{rate: assumed.rate, changes: assumed.changes})
 				}
 			}
 		}
@@ -128,8 +113,7 @@ func (dirs logDirs) addLedElsewhere(s *model.Snapshot, t *advice.Topic, assumed 
 func rateForSize(t *advice.Topic, size model.Bytes, assumed overrides) model.Maybe[float64] {
 	var rates, sizes float64
 	for _, p := range t.Watched {
-		_, planned := assumed.apply(p, model.Settings{})
-		rate, hasRate := planned.Get()
+		rate, hasRate := assumed.apply(p, model.Settings{}).Rate.Get()
 		if read, hasSize := p.Size.Get(); hasRate && hasSize {
 			rates += rate
 			sizes += float64(read.Bytes)
@@ -153,14 +137,15 @@ func rateOnDisk(s *model.Snapshot, key model.PartitionKey) model.Maybe[float64] 
 	for i := range replica.Segments {
 		newest = max(newest, replica.Segments[i].LargestTimestamp())
 	}
-	if isOneBatch := first <= newest && newest.Sub(first) <= 60_000; isOneBatch {
+	if isOneBatch := first <= newest && newest.Sub(first) <= disks.OneBatch; isOneBatch {
 		return model.Known(0.0)
 	}
 	age := s.At.Sub(first)
 	return model.MaybeOf(float64(replica.Size())/age.Duration().Seconds(), age > 0)
 }
 
-// add adds a replica under its own broker's config. It returns false if the replica's growth is unknown.
+// add adds a replica under its own broker's config. It returns false if the replica's growth is unknown. One without a rate
+// does not grow while it gets no records.
 func (d *logDir) add(t *advice.Topic, p *advice.Partition, size model.Bytes, assumed overrides) bool {
 	set, known := t.Settings[d.broker.ID].Get()
 	if !known {
@@ -169,17 +154,18 @@ func (d *logDir) add(t *advice.Topic, p *advice.Partition, size model.Bytes, ass
 	if !known || set.Nominal {
 		return false
 	}
-	set, seen := assumed.apply(p, set)
-	rate, known := seen.Get()
+	log := assumed.apply(p, set)
+	log.Size, log.CheckInterval = size, d.broker.CheckInterval(log.Settings.Policy)
+	rate, known := log.Rate.Get()
 	if known && rate > 0 {
 		room := math.Inf(1)
-		log := disks.Log{Settings: set, Size: size, Rate: seen, CheckInterval: d.broker.CheckInterval(set.Policy)}
 		if growth, bounded := log.Growth(); bounded {
 			room = float64(growth)
 		}
 		d.logs = append(d.logs, growingLog{room, rate})
 	}
-	return known
+	getsNoRecords := p.ByteRate.IsKnown() && p.WriteRate.Or(0) == 0
+	return known || getsNoRecords
 }
 
 func (dirs logDirs) volumes(now model.Instant) (out []Volume) {

@@ -37,7 +37,7 @@ func habitsAfterPoll(before habits.History, s *model.Snapshot, report *forecast.
 // reviewedFindings returns the findings beside the verdicts under the default settings.
 func reviewedFindings(s *model.Snapshot, report *forecast.Report, lags advice.Lags, now model.Instant) []findings.Finding {
 	verdicts := new(verdict.Judge).Evaluate(verdict.Input{Snapshot: s, Report: report})
-	return findings.Review(verdicts, s, report, lags, now)
+	return findings.Review(verdicts, s, report, lags, nil, now)
 }
 
 func TestHealthyClusterHasNoFindings(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/disks"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -12,9 +13,9 @@ import (
 //
 // A topic has at most one finding of each kind, which names one partition or group as evidence. No fix undoes the command
 // of an alert among the verdicts.
-func Review(verdicts []verdict.Verdict, s *model.Snapshot, report *forecast.Report, lags advice.Lags, now model.Instant) []Finding {
+func Review(verdicts []verdict.Verdict, s *model.Snapshot, report *forecast.Report, lags advice.Lags, traffic disks.TrafficOf, now model.Instant) []Finding {
 	var out []Finding
-	w := clusterView{s, report, lags, now, unreadTopics(s), verdict.SuggestedLimits(verdicts)}
+	w := clusterView{s, report, lags, traffic, now, unreadTopics(s), verdict.SuggestedLimits(verdicts)}
 	for t := range advice.TopicsOf(s, report) {
 		for _, find := range []func(*advice.Topic, clusterView) (Finding, bool){
 			inertRetention, outlivesRetention, futureTimestamp, brokersDisagree, brokerDefault, retentionShort,
@@ -32,11 +33,12 @@ func Review(verdicts []verdict.Verdict, s *model.Snapshot, report *forecast.Repo
 // clusterView is the input of a finding besides the topic.
 type clusterView struct {
 	*model.Snapshot
-	report *forecast.Report
-	lags   advice.Lags
-	now    model.Instant
-	unread model.Maybe[map[string]bool]
-	raised map[string]topicconfig.Limits // by the commands of the alerts
+	report  *forecast.Report
+	lags    advice.Lags
+	traffic disks.TrafficOf
+	now     model.Instant
+	unread  model.Maybe[map[string]bool]
+	raised  map[string]topicconfig.Limits // by the commands of the alerts
 }
 
 // offsetRange returns the log start and the high watermark. ok is false unless both are known.

@@ -68,7 +68,7 @@ func cureBySuggested(t *advice.Topic, w clusterView, keys ...topicconfig.Key) Cu
 	}
 	var extra model.Bytes
 	if changesLimits := present.After(raised) != present; changesLimits {
-		extra = disks.Budget{}.Topic(w.Snapshot, w.report, t.Name, present).StatedExtra(raised)
+		extra = disks.Budget{}.Topic(w.Snapshot, w.report, w.traffic, t.Name, present).StatedExtra(raised)
 	}
 	kept := advice.Topic{Topic: t.Topic, Name: t.Name} // The review reuses the partitions of t.
 	return func() []topicconfig.Command {

@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/verdict/disks"
 )
 
 const (
@@ -57,14 +58,14 @@ func (h History) Readers(name string, s *model.Snapshot, report *forecast.Report
 		return out
 	}
 	out.Watched, out.Hourly = min(t.Watched, keptWeeks*week), t.Traffic.Hourly
-	out.IdleFor = out.Watched
+	out.IdleFor, out.Rates = out.Watched, disks.TrafficOf(h.Traffic).Rates(s, report, name)
 	for n := range s.Topics[name].Partitions {
 		outlook, _ := report.Outlook(model.PartitionKey{Topic: name, Partition: n})
 		out.Delay = max(out.Delay, outlook.Delay.Or(0))
 		if grewAt, hasGrown := outlook.Rose.Get(); hasGrown {
 			out.IdleFor = min(out.IdleFor, report.At.Sub(grewAt))
 		}
-		out.Rate = max(out.Rate, outlook.ByteRate.Or(0))
+		out.Rate = max(out.Rate, cmp.Or(out.Rates[n].Planned, outlook.ByteRate).Or(0))
 	}
 	all := slices.Clone(t.Readers)
 	for _, p := range t.present {

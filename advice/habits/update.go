@@ -63,9 +63,7 @@ func (h History) Update(s *model.Snapshot, report *forecast.Report, poll model.M
 			t.Watched += elapsed
 		}
 		t.At, t.listsAll = now, !mayMissGroups && allAreReadable
-		if listed.HasSizeLimit() {
-			t.Traffic.add(s, listed)
-		}
+		t.Traffic.add(s, report, listed)
 	}
 	return &Update{last: h, next: next, snapshot: s, now: now, poll: poll, mayMissGroups: mayMissGroups, unknownGroups: report.UnknownGroups}
 }

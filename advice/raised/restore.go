@@ -98,7 +98,7 @@ func (r Raise) Restore(s *model.Snapshot, report *forecast.Report, budget disks.
 	for i, k := range topicconfig.Keys() {
 		old = old.With(k, restore.Limits[i].Old.Value)
 	}
-	restore.Freed = budget.Topic(s, report, r.Topic, old).Excess()
+	restore.Freed = budget.Topic(s, report, nil, r.Topic, old).Excess()
 	return restore
 }
 

@@ -1,6 +1,9 @@
 package readers
 
-import "kafka-retention-exporter/model"
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/disks"
+)
 
 const hour = model.Millis(3_600_000)
 
@@ -13,22 +16,25 @@ const (
 // Traffic is what the busiest partition of a topic gets.
 type Traffic struct {
 	Hourly []model.Bytes
-	Rate   float64      // Rate is in bytes per second. It counts until Hourly has a day.
-	Delay  model.Millis // Delay is how old the timestamps are on arrival.
+	// Rate is the highest of Rates. If those are unknown, it is the log's size over its age.
+	Rate  float64
+	Rates disks.Rates
+	Delay model.Millis // Delay is how old the timestamps are on arrival.
 }
 
-// MostWritten returns the most bytes that arrive in a period.
+// MostWritten returns the most bytes that arrive in a period, at the rate to plan with or in the busiest hours.
 func (t Traffic) MostWritten(period model.Millis) model.Bytes {
 	period = max(0, period)
 	known := len(t.Hourly)
+	atRate := t.Rate * float64(period) / 1000
 	if known < 24 {
-		return model.Saturate[model.Bytes](t.Rate * float64(period) / 1000)
+		return model.Saturate[model.Bytes](atRate)
 	}
 	// The traffic that was seen is assumed to repeat. A part of an hour goes by the busiest hour.
 	hours := int(period / hour)
 	repeats := float64(hours/known) * float64(t.busiest(known))
 	rest := float64(period%hour) / float64(hour) * float64(t.busiest(1))
-	return model.Saturate[model.Bytes](repeats + float64(t.busiest(hours%known)) + rest)
+	return model.Saturate[model.Bytes](max(atRate, repeats+float64(t.busiest(hours%known))+rest))
 }
 
 // busiest returns the largest sum of so many consecutive hours.

@@ -25,7 +25,7 @@ func TestPartialCoverageIsReported(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			whatIf := blindSpots(c.s, advicetest.Healthy().Report())
-			plan := capacity.Plan(c.s, advicetest.Healthy().Report(), model.Select("t"), model.Known(1000.0), nil, noon).Unsure
+			plan := capacity.Plan(c.s, advicetest.Healthy().Report(), nil, model.Select("t"), model.Known(1000.0), nil, noon).Unsure
 			for _, unsure := range [][]string{visibility.LeftToOthers(c.s, ""), whatIf, plan} {
 				if got := strings.Join(unsure, "; "); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 					t.Errorf("got %q, want %q", got, c.want)

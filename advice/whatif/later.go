@@ -171,11 +171,5 @@ func (l changedLog) untilRoll() model.Millis {
 	return max(0, open)
 }
 
-// byteRate is the expected bytes per second: the present rate, or else the log's mean.
-func (l changedLog) byteRate() float64 {
-	if l.Arriving > 0 {
-		return l.Arriving
-	}
-	mean, _ := l.ByteRate.Get()
-	return mean
-}
+// byteRate is the expected bytes per second: the rate to plan with, or the present one if that is higher.
+func (l changedLog) byteRate() float64 { return max(l.Arriving, l.ByteRate.Or(0)) }

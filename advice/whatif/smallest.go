@@ -159,6 +159,6 @@ func (l changedLog) leastFor(r forecast.GroupOnLog) lowerBound {
 			why = readsSlowly
 		}
 	}
-	written := model.Saturate[model.Bytes](max(l.Arriving, l.ByteRate.Or(0)) * float64(wait) / 1000)
+	written := model.Saturate[model.Bytes](l.byteRate() * float64(wait) / 1000)
 	return lowerBound{topicconfig.Limits{Age: r.Lag.Or(0) + wait, Size: model.Sum(l.unreadBytes(r), written)}, why, r.Group}
 }

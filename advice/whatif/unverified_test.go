@@ -17,7 +17,7 @@ func TestUnverifiedBrokersGetNoPrediction(t *testing.T) {
 	if whatIf := strings.Join(blindSpots(c.Snapshot(), c.Report()), "; "); !strings.Contains(whatIf, "broker 1") || strings.Contains(whatIf, "broker 2") {
 		t.Errorf("whatif says %q", whatIf)
 	}
-	if plan := capacity.Plan(c.Snapshot(), c.Report(), model.Select("t"), model.Known(1000.0), nil, noon); len(plan.Unsure) != 1 || len(plan.Topics[0].Partitions) > 0 {
+	if plan := capacity.Plan(c.Snapshot(), c.Report(), nil, model.Select("t"), model.Known(1000.0), nil, noon); len(plan.Unsure) != 1 || len(plan.Topics[0].Partitions) > 0 {
 		t.Errorf("plan %+v", plan)
 	}
 	for _, v := range capacity.Volumes(c.Snapshot(), c.Report(), noon) {

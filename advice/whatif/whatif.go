@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -183,6 +184,7 @@ func (out *Outcome) addChanges(q Question, logs []forecast.Log, now model.Instan
 	for _, l := range logs {
 		counted, others := needs.divide(l, q.AcceptLoss)
 		l.Readers = counted
+		l.ByteRate = cmp.Or(q.Usage.Rates.Of(l.Key.Partition).Planned, l.ByteRate)
 		changed = append(changed, changedLog{l, others, advice.ApplyChanges(l.Settings, q.Changes), q.nextCheck(l, now), now})
 	}
 	topic := q.readersOf(changed)

@@ -104,13 +104,13 @@ func codeOutlookHead(c *rows.Coder, writeRate *model.Maybe[float64], basis *logs
 // variables and back, so that the same statements serve both directions.
 func codeOutlook(c *rows.Coder, o *logs.Outlook) {
 	codeOutlookHead(c, &o.WriteRate, &o.Basis)
-	c.Floats(&o.ByteRate, &o.DayRate)
+	c.Floats(&o.ByteRate, &o.RecordSize)
 	rows.Maybe(c, &o.NextBytes, &o.Active)
 	rows.Maybe(c, &o.FailoverLogStart)
 	rows.Maybe(c, &o.Lifetime, &o.Delay)
 	c.Instants(&o.NextDeletion, &o.Overdue, &o.Newest, &o.Rose)
 	blocker, blocked := o.Blocker.Get()
-	c.Flags(&blocked)
+	c.Flags(&blocked, &o.GetsRecords)
 	if blocked {
 		rows.Int(c, &blocker.Offset)
 		rows.Int(c, &blocker.Timestamp)

@@ -43,12 +43,14 @@ type TopicNeed struct {
 type PartitionNeed struct {
 	// Partition is the partition's number.
 	Partition int32 `json:"partition"`
-	// Rate is the write rate that the plan assumes. Unless it was given, it is the higher of the next two, or 0 after a week without a record.
+	// Rate is the write rate that the plan assumes. Unless it was given, it follows from the next three, and is 0 after a week without a record.
 	Rate float64 `json:"bytes_per_second"`
-	// MeanRate is the mean rate at which the records in the log were written.
+	// MeanRate is the mean rate of the last week, or of the records in the log if the exporter has watched less than both.
 	MeanRate float64 `json:"mean_bytes_per_second,omitempty"`
 	// DayRate is the mean rate of the last day, or of as much of it as the exporter has watched.
 	DayRate float64 `json:"last_day_bytes_per_second,omitempty"`
+	// HourRate is the rate of the last whole hour. It is absent unless that hour was busier than usual.
+	HourRate float64 `json:"last_hour_bytes_per_second,omitempty"`
 	// Rule is the limit that applies first. With `none` or `unknown`, all sizes are the present one.
 	Rule string `json:"rule"`
 	// Now is the present size of one replica.
@@ -118,8 +120,8 @@ func topicNeed(t capacity.TopicNeed) TopicNeed {
 	for _, p := range t.Partitions {
 		surge, _ := p.Surge.Get()
 		out.Partitions = append(out.Partitions, PartitionNeed{
-			Partition: p.Key.Partition, Rate: roundRate(p.Rate), MeanRate: roundRate(p.MeanRate.Or(0)), DayRate: roundRate(p.DayRate.Or(0)),
-			Rule: ruleOf(p), Now: number(p.Now),
+			Partition: p.Key.Partition, Rate: roundRate(p.Rate), MeanRate: roundRate(p.Measured.Mean), DayRate: roundRate(p.Measured.Day),
+			HourRate: roundRate(p.Measured.Hour), Rule: ruleOf(p), Now: number(p.Now),
 			Least: int64(p.Least), Mean: int64(p.Mean), Most: int64(p.Most), OnDisk: int64(p.OnDisk), Replicas: p.Replicas, RateUnknown: p.RateUnknown,
 			SurgeRate: math.Round(surge.ByteRate.Or(0)), SurgeSince: When{model.MaybeOf(surge.Since, surge.ByteRate.IsKnown())},
 		})

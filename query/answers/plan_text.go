@@ -107,16 +107,20 @@ func writeUnlimited(out *printer, topics []string) {
 // rateNotes returns a line for each topic whose rates differ by half, or whose traffic is far above its usual rate.
 func (p Plan) rateNotes() (lines []string) {
 	for _, t := range sortedBy(p.Topics, func(a, b TopicNeed) int { return cmp.Compare(b.OnDisk, a.OnDisk) }) {
-		var planned, mean, lastDay, present float64
+		var planned, mean, lastDay, lastHour, present float64
 		since := model.Forever
 		for _, n := range t.Partitions {
 			planned, mean, lastDay, present = planned+n.Rate, mean+n.MeanRate, lastDay+n.DayRate, present+cmp.Or(n.SurgeRate, n.Rate)
+			lastHour += n.HourRate
 			since = min(since, n.SurgeSince.Or(model.Forever))
 		}
 		switch differByHalf := planned > 0 && mean > 0 && max(mean, lastDay) >= 1.5*min(mean, lastDay); {
 		case since != model.Forever && present >= 1.5*planned:
 			lines = append(lines, fmt.Sprintf("%s has been getting %s each second since %s. The plan does not assume that this surge lasts.",
 				t.Topic, human.Bytes(present), When{model.Known(since)}))
+		case lastHour > 0 && planned >= 1.5*max(mean, lastDay):
+			lines = append(lines, fmt.Sprintf("%s has got %s each second in the last whole hour, and %s in the watched part of the last day. The plan assumes that this rise lasts.",
+				t.Topic, human.Bytes(lastHour), human.Bytes(lastDay)))
 		case differByHalf:
 			lines = append(lines, fmt.Sprintf("%s has got %s each second in the watched part of the last day, and %s on average. The plan goes by the higher.",
 				t.Topic, human.Bytes(lastDay), human.Bytes(mean)))

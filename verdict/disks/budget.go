@@ -88,32 +88,39 @@ type Topic struct {
 	limits    topicconfig.Limits
 	replicas  []replica
 	hasGrown  bool              // hasGrown is set once a poll has seen records arrive on some partition.
+	hasRate   bool              // hasRate is set if the rate to plan with is known.
 	hasSizes  bool              // hasSizes is set if a leader has reported the size of its log.
 	lacksSize bool              // lacksSize is set if some partition is forecast by offsets. The free space of its disks counts as unknown.
 	requested map[*disk]float64 // requested is the cost of the raise that it waits for.
 }
 
 // Topic returns the replicas of a topic that has some limits at present.
-func (b Budget) Topic(s *model.Snapshot, report *forecast.Report, name string, limits topicconfig.Limits) *Topic {
+func (b Budget) Topic(s *model.Snapshot, report *forecast.Report, traffic TrafficOf, name string, limits topicconfig.Limits) *Topic {
 	replicasOfFirst := s.Partitions.Get(model.PartitionKey{Topic: name}).Replicas
 	t := &Topic{limits: limits, replicas: make([]replica, 0, int(s.Topics[name].Partitions)*len(replicasOfFirst))}
+	rates := traffic.Rates(s, report, name)
 	for n := range s.Topics[name].Partitions {
 		key := model.PartitionKey{Topic: name, Partition: n}
 		partition := s.Partitions.Get(key)
 		partition.Key = key // The snapshot may lack the partition.
 		outlook, _ := report.Outlook(key)
 		t.hasGrown = t.hasGrown || outlook.Rose.IsKnown()
+		t.hasRate = t.hasRate || rates[n].Planned.IsKnown()
 		settings, _ := s.Topics[name].Settings[partition.Leader].Get()
 		if outlook.Basis.Has(logs.Offsets) && !hasOwnLocalLimit(settings) { // Any size that the brokers have given is out of date, or only that of a part.
 			t.replicas = append(t.replicas, replica{Key: key, Settings: model.DefaultSettings()})
 			t.lacksSize = true
 			continue
 		}
+		add := func(broker model.BrokerID, size model.Bytes, d *disk) {
+			log := logOf(s, &partition, &outlook, report.At, broker, size)
+			t.replicas = append(t.replicas, replica{log.plannedWith(rates[n], &outlook), d})
+		}
 		unlisted := slices.Clone(partition.Replicas)
 		for _, d := range b {
 			for _, dir := range d.dirs {
 				if size, isListed := dir.Sizes[key]; isListed {
-					t.replicas = append(t.replicas, replica{logOf(s, &partition, &outlook, report.At, dir.Broker, size), d})
+					add(dir.Broker, size, d)
 					unlisted = slices.DeleteFunc(unlisted, func(id model.BrokerID) bool { return id == dir.Broker })
 				}
 			}
@@ -121,7 +128,7 @@ func (b Budget) Topic(s *model.Snapshot, report *forecast.Report, name string, l
 		ofLeader, hasSize := partition.Size.Get()
 		t.hasSizes = t.hasSizes || hasSize
 		for _, id := range unlisted {
-			t.replicas = append(t.replicas, replica{logOf(s, &partition, &outlook, report.At, id, ofLeader.Bytes), b.fullestOf(id)})
+			add(id, ofLeader.Bytes, b.fullestOf(id))
 		}
 	}
 	return t
@@ -174,7 +181,7 @@ func (t *Topic) Excess() model.Maybe[model.Bytes] {
 // StatedExtra returns Extra for people to read, or 0 if it is unknown. Old timestamps or a purge can make a rate that was not
 // observed wrong a hundredfold. Such a rate limits a raise, but is not stated.
 func (t *Topic) StatedExtra(raised topicconfig.Limits) model.Bytes {
-	if needsRate := raised.Age != 0; needsRate && !t.hasGrown || t.lacksSize {
+	if needsRate := raised.Age != 0; needsRate && !(t.hasGrown && t.hasRate) || t.lacksSize {
 		return 0
 	}
 	return t.Extra(raised)
@@ -185,6 +192,16 @@ func (t *Topic) Reserve(raised topicconfig.Limits) {
 	for _, r := range t.replicas {
 		if r.disk != nil {
 			r.disk.room -= float64(r.growthUnder(t.limits.After(raised)))
+		}
+	}
+}
+
+// ReserveFor takes from the disks what the logs will grow by in some time, up to their present limits. A topic that is not
+// known to be written takes nothing.
+func (t *Topic) ReserveFor(time model.Millis) {
+	for _, r := range t.replicas {
+		if r.disk != nil && (t.hasRate || t.hasGrown) {
+			r.disk.room -= min(float64(r.growthUnder(t.limits)), r.mostWritten(time))
 		}
 	}
 }

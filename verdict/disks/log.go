@@ -8,10 +8,6 @@ import (
 	"kafka-retention-exporter/predictor/logs"
 )
 
-// minAgeForRate is how old a log must be for its size and age to give its byte rate. The first batch on a new partition is only
-// seconds old, and would give many times the true rate.
-const minAgeForRate = model.Millis(10 * 60_000)
-
 // Log is one replica of a partition.
 type Log struct {
 	Key           model.PartitionKey
@@ -21,6 +17,7 @@ type Log struct {
 	Size          model.Bytes
 	Age           model.Millis         // Age is that of its oldest record, or 0 if that is unknown.
 	Rate          model.Maybe[float64] // Rate is in bytes per second.
+	Busiest       Stretches
 	// Delay is how old the timestamps of its records are on arrival, by which retention.ms deletes them sooner.
 	Delay model.Millis
 }
@@ -48,6 +45,16 @@ func logOf(s *model.Snapshot, partition *model.Partition, outlook *logs.Outlook,
 	// A follower that is catching up is smaller than its leader, but grows to the same size.
 	ofLeader, _ := partition.Size.Get()
 	l.Rate = l.rateOf(outlook, cmp.Or(ofLeader.Bytes, size))
+	return l
+}
+
+// plannedWith returns the log with the rate to plan with, or with that of a surge if that is higher. If the rate is unknown,
+// it keeps the guess of rateOf, which then limits a raise.
+func (l Log) plannedWith(r Rate, outlook *logs.Outlook) Log {
+	if planned, isKnown := r.Planned.Get(); isKnown {
+		surge, _ := outlook.Surge.Get()
+		l.Rate, l.Busiest = model.Known(max(planned, surge.ByteRate.Or(0))), r.Busiest
+	}
 	return l
 }
 

@@ -18,23 +18,33 @@ type Steady struct {
 func (l Log) Steady() (steady Steady, ok bool) {
 	s := l.Settings.OnDisk()
 	writtenIn := func(time model.Millis) float64 { return l.Rate.Or(0) * float64(time) / 1000 }
-	var kept float64
+	var kept, segment float64
 	var rule model.Rule
 	if age, limited := s.TimeLimit(); limited && l.Rate.IsKnown() {
-		kept, rule, ok = writtenIn(max(0, age-l.Delay)), model.RuleTime, true
+		age = max(0, age-l.Delay)
+		kept, rule, ok = l.mostWritten(age), model.RuleTime, true
+		segment = l.mostWritten(model.Sum(age, s.RollAfter())) - kept
 	}
 	if size, limited := s.SizeLimit(); limited && (!ok || float64(size) < kept) {
 		kept, rule, ok = float64(size), model.RuleSize, true
+		segment = l.mostWritten(s.RollAfter())
 	}
 	if !ok {
 		return Steady{}, false
 	}
-	excess := min(float64(s.SegmentBytes), writtenIn(s.RollAfter())) + writtenIn(l.CheckInterval)
+	excess := min(float64(s.SegmentBytes), max(0, segment)) + writtenIn(l.CheckInterval)
 	bytes := model.Saturate[model.Bytes]
 	return Steady{
 		Least: bytes(kept), Mean: bytes(kept + excess/2), Most: bytes(kept + excess),
 		OnDisk: bytes(kept + excess + writtenIn(s.FileDeleteDelay)), Rule: rule,
 	}, true
+}
+
+// mostWritten returns the bytes that the log gets in a period: those at its rate, and at least those of its busiest stretch.
+func (l Log) mostWritten(period model.Millis) float64 {
+	atRate := func(time model.Millis) float64 { return l.Rate.Or(0) * float64(time) / 1000 }
+	partOfDay := period % day
+	return max(atRate(period), l.Busiest.bytesIn(period), atRate(period-partOfDay)+l.Busiest.bytesIn(partOfDay))
 }
 
 // Growth returns how much more disk space the log takes at its steady size than now. ok is false if no limit bounds that size.

@@ -234,6 +234,22 @@ func (n topicNeed) raisedLimits() (raised topicconfig.Limits) {
 	return raised
 }
 
+// timeBought returns how much longer the topic keeps a record under the raise that it needs.
+func (n topicNeed) timeBought() model.Millis {
+	lifetime := func(l topicconfig.Limits) model.Millis {
+		kept := model.UnlimitedAge
+		if l.Has(topicconfig.RetentionMs) {
+			kept = l.Age
+		}
+		if l.Has(topicconfig.RetentionBytes) && n.byteRate > 0 {
+			kept = min(kept, model.Saturate[model.Millis](1000*float64(l.Size)/n.byteRate))
+		}
+		return kept
+	}
+	raised := n.limits.After(n.withLogForSmallLag().raisedLimits())
+	return max(raiseReserve, lifetime(raised)-lifetime(n.limits))
+}
+
 // keepIfEnough returns the fresh suggestion, but with each previous limit that suffices and is not much lower. That keeps a suggestion
 // from following a lag that rises and falls with each segment. A limit that is far from binding is not kept.
 func (n topicNeed) keepIfEnough(previous, fresh topicconfig.Limits) topicconfig.Limits {

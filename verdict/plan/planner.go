@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/predictor/remembered"
+	"kafka-retention-exporter/verdict/disks"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/unread"
 )
@@ -33,6 +34,7 @@ type Input struct {
 	// Headroom returns how many times the usual raise it takes to end the warning about a pair's lag. That is at least 1.
 	Headroom func(*forecast.Pair) float64
 	Changes  Changes
+	Traffic  disks.TrafficOf
 	// ForecastRemembered returns the forecasts for a group of Report.Remembered. It may be nil.
 	ForecastRemembered func(*remembered.Group, model.Instant) []forecast.Pair
 }

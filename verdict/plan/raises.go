@@ -2,7 +2,6 @@ package plan
 
 import (
 	"cmp"
-	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -77,17 +76,19 @@ func (p *Planner) Raises(wanted Demands, given, previous map[string]*Raise) map[
 		return nil
 	}
 	budget := disks.NewBudget(p.snapshot)
-	p.reserveForEarlierRaises(budget, wanted, given)
+	var longestBought model.Millis
 	var proposals []*proposal
 	for topic, need := range p.topicNeeds(wanted) {
-		added := &proposal{topic: topic, need: need, logs: budget.Topic(p.snapshot, p.report, topic, need.limits), previous: previous[topic]}
+		added := &proposal{topic: topic, need: need, logs: p.logsOf(budget, topic, need.limits), previous: previous[topic]}
 		if added.previous == nil || added.previous.From != need.limits {
 			added.previous = &Raise{}
 		}
 		added.need.byteRate = max(need.byteRate, added.logs.HighestRate())
 		added.logs.Reserve(topicconfig.Limits{})
+		longestBought = max(longestBought, added.need.timeBought())
 		proposals = append(proposals, added)
 	}
+	p.reserveForOthers(budget, wanted, given, longestBought)
 	for _, each := range proposals {
 		each.chooseLimits(wanted[each.topic].need, p.in.Changes.Lowered[each.topic])
 	}
@@ -112,18 +113,25 @@ func (p *Planner) Raises(wanted Demands, given, previous map[string]*Raise) map[
 	return raises
 }
 
-// reserveForEarlierRaises takes from the disks what other topics will grow by: those with a given raise, and those that a person or
-// protect has raised already.
-func (p *Planner) reserveForEarlierRaises(budget disks.Budget, wanted Demands, given map[string]*Raise) {
-	for topic, raise := range given {
-		budget.Topic(p.snapshot, p.report, topic, raise.From).Reserve(raise.Limits)
-	}
-	raised := slices.AppendSeq(slices.Clone(p.in.Changes.Raised), maps.Keys(p.in.Changes.Extensions))
-	slices.Sort(raised)
-	for _, topic := range slices.Compact(raised) {
-		_, isWanted := wanted[topic]
-		if limits, known := topicconfig.LongestOf(p.snapshot.Topics[topic]); known && !isWanted && given[topic] == nil {
-			budget.Topic(p.snapshot, p.report, topic, limits).Reserve(topicconfig.Limits{})
+func (p *Planner) logsOf(budget disks.Budget, topic string, limits topicconfig.Limits) *disks.Topic {
+	return budget.Topic(p.snapshot, p.report, p.in.Traffic, topic, limits)
+}
+
+// reserveForOthers takes from the disks what the topics without a demand will grow by. A topic with a given raise, or one that a
+// person or protect has raised, takes its whole growth. Any other takes that of the time that the new raises buy.
+func (p *Planner) reserveForOthers(budget disks.Budget, wanted Demands, given map[string]*Raise, bought model.Millis) {
+	for name, topic := range p.snapshot.Topics {
+		limits, hasConfig := topicconfig.LongestOf(topic)
+		_, isWanted := wanted[name]
+		_, isExtended := p.in.Changes.Extensions[name]
+		switch raise := given[name]; {
+		case raise != nil:
+			p.logsOf(budget, name, raise.From).Reserve(raise.Limits)
+		case isWanted || !hasConfig:
+		case isExtended || slices.Contains(p.in.Changes.Raised, name):
+			p.logsOf(budget, name, limits).Reserve(topicconfig.Limits{})
+		default:
+			p.logsOf(budget, name, limits).ReserveFor(bought)
 		}
 	}
 }

@@ -1,11 +1,10 @@
 package statuspage
 
 import (
-	"cmp"
-
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/disks"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -21,15 +20,14 @@ func (s scene) topicSummary(name string) []input {
 	var settings model.Maybe[model.Settings]
 	var size, rate total[model.Bytes]
 	var oldest total[model.Millis]
-	sizesAt := s.now
+	sizesAt, rates := s.now, disks.TrafficOf(s.Habits.Traffic).Rates(s.Snapshot, s.Report, name)
 	for number := range topic.Partitions {
 		p := s.Snapshot.Partitions.Get(model.PartitionKey{Topic: name, Partition: number})
 		if own, fresh := s.LeaderSettings(p); fresh && !settings.IsKnown() {
 			settings = model.Known(own)
 		}
 		values := s.View.Partition(p)
-		outlook, _ := s.Report.Outlook(p.Key)
-		perSecond, measured := cmp.Or(outlook.ByteRate, outlook.DayRate).Get()
+		perSecond, measured := rates[number].Planned.Get()
 		perHour := model.MaybeOf(model.Bytes(perSecond*3600), measured && values.Size.IsKnown())
 		if at, read := p.Size.At(); read && values.Size.IsKnown() {
 			sizesAt = min(sizesAt, at)

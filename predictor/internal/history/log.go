@@ -29,7 +29,6 @@ type Log struct {
 	ends             curve.Growth    // ends is the high watermark over time.
 	backlog          *backlog        // backlog has more of ends while a group lags, and is otherwise nil.
 	volume           curve.Growth    // volume is the total of appended bytes over time.
-	marks            *marks          // marks has some of those totals for the last day. It is not saved.
 	delay            model.Millis    // The timestamps of new records are this much older than their arrival.
 }
 
@@ -116,7 +115,7 @@ func (l *Log) ObserveEnd(r model.Read[model.Offset]) {
 // ForgetPollHistory drops the two time series that polls have recorded: the high watermark and the appended bytes.
 func (l *Log) ForgetPollHistory() {
 	l.ends, l.volume = curve.Growth{}, curve.Growth{}
-	l.backlog, l.marks = nil, nil
+	l.backlog = nil
 }
 
 // SizeIsEstimated reports whether the log's sizes come from EstimateSize. They serve forecasts, but are no facts to report.
@@ -134,13 +133,11 @@ func (l *Log) EstimateSize(perOffset float64) {
 func (l *Log) ScaleSizes(factor float64) {
 	l.bytes.Scale(factor)
 	l.volume.Scale(factor)
-	l.marks = nil
 }
 
 // ForgetSizes drops all sizes so far.
 func (l *Log) ForgetSizes() {
 	l.bytes, l.volume, l.sizeIsEstimated = curve.ByteCurve{}, curve.Growth{}, false
-	l.marks = nil
 }
 
 // Unread returns the number of offsets in the log from o on.

@@ -332,7 +332,7 @@ func (p *Partition) addSize(f *model.Partition, size model.SizeRead) {
 		p.bounds.ObserveAppended(total - model.Bytes(previousTotal))
 	}
 	readAt, _ := f.Size.At()
-	l.ObserveVolume(readAt, int64(total))
+	l.AppendedBytes().Add(readAt, int64(total))
 	p.peak.Observe(l)
 	p.traffic = p.traffic.Update(l)
 }

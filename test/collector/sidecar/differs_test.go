@@ -45,8 +45,8 @@ func TestFilesThatDisagree(t *testing.T) {
 	for i := range 4 {
 		found := map[string]bool{}
 		polled := copied.Poll(ctx)
-		found := findings.Review(nil, polled.Snapshot, polled.Report, nil, polled.Report.At)
-		for _, f := range found {
+		reviewed := findings.Review(nil, polled.Snapshot, polled.Report, nil, nil, polled.Report.At)
+		for _, f := range reviewed {
 			if f.Kind == findings.FilesDisagree {
 				found[f.Topic] = true
 			}

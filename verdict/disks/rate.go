@@ -1,0 +1,84 @@
+package disks
+
+// This file has the one write rate that plans, raises and reports go by.
+
+import (
+	"cmp"
+	"math"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
+)
+
+const (
+	// minAgeForRate is how long a log must exist or be watched for its size to give a rate. The first batch on a new partition
+	// is only seconds old, and would give many times the true rate.
+	minAgeForRate = hour / 6
+	// Records that were all written within OneBatch say nothing about a rate.
+	OneBatch = hour / 60
+)
+
+// Rate is how fast a partition is written, in bytes per second.
+type Rate struct {
+	// Planned is the higher of Mean and of Day plus the rise of the last hour. It is unknown with too little history.
+	Planned model.Maybe[float64]
+	// Mean, Day and Hour are 0 if they are unknown. Hour is set only if it raises Planned.
+	Mean, Day, Hour float64
+	Busiest         Stretches
+}
+
+// Rates has the rate of each partition of a topic, by its number.
+type Rates []Rate
+
+// Of returns the rate of a partition, which is unknown if there is no such partition.
+func (all Rates) Of(partition int32) (r Rate) {
+	if int(partition) < len(all) {
+		r = all[partition]
+	}
+	return r
+}
+
+// rates returns the rates of the topic with this traffic.
+func (t Traffic) rates(s *model.Snapshot, report *forecast.Report, topic string) Rates {
+	rates := make(Rates, max(0, s.Topics[topic].Partitions))
+	hasHistory := t.Watched >= day
+	for n := range rates {
+		key := model.PartitionKey{Topic: topic, Partition: int32(n)}
+		outlook, _ := report.Outlook(key)
+		lastWritten := cmp.Or(outlook.Rose, outlook.Newest).Or(report.At)
+		if report.At.Sub(lastWritten) > week {
+			hasHistory, rates[n].Planned = true, model.Known(0.0)
+			continue
+		}
+
+		oldest, _ := s.Partitions.Get(key).Oldest.Get()
+		age := report.At.Sub(oldest.Timestamp)
+		isSpread := oldest.Found && age >= minAgeForRate && outlook.Newest.Or(report.At).Sub(oldest.Timestamp) > OneBatch
+		hasHistory = hasHistory || isSpread || outlook.GetsRecords
+
+		var r Rate
+		if t.Watched >= minAgeForRate || outlook.GetsRecords {
+			r = t.watchedRate(n)
+		}
+		if isSpread && age > t.Watched && t.Watched < week {
+			r.Mean = t.overWholeDays(outlook.ByteRate.Or(0), age)
+		}
+		lacksSize := !outlook.ByteRate.IsKnown() || outlook.Rose.IsKnown() && outlook.RecordSize.Or(r.Mean) == 0
+		r.Planned = model.MaybeOf(max(r.Mean, r.Planned.Or(0)), !lacksSize)
+		rates[n] = r
+	}
+	if !hasHistory {
+		clear(rates)
+	}
+	return rates
+}
+
+// overWholeDays spreads the mean rate of a log over whole days, because a log of 25 hours can have two nightly bursts. That is
+// safe only once the rate of a whole day is known.
+func (t Traffic) overWholeDays(mean float64, age model.Millis) float64 {
+	if t.Watched < day {
+		return mean
+	}
+	days := float64(age) / float64(day)
+	return mean * days / math.Ceil(days)
+}
