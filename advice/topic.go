@@ -51,6 +51,17 @@ func TopicsOf(s *model.Snapshot, report *forecast.Report) iter.Seq[*Topic] {
 	}
 }
 
+// TopicOf returns one topic, which may belong to another shard.
+func TopicOf(s *model.Snapshot, report *forecast.Report, name string) *Topic {
+	t := &Topic{Topic: s.Topics[name], Name: name}
+	for _, polled := range s.Partitions.Topic(name) {
+		p := &Partition{Partition: polled}
+		t.completePartition(p, s, report)
+		t.Watched = append(t.Watched, p)
+	}
+	return t
+}
+
 // completePartition adds the outlook and the leader's config.
 func (t *Topic) completePartition(p *Partition, s *model.Snapshot, report *forecast.Report) {
 	p.Outlook, _ = report.Outlook(p.Key)

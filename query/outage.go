@@ -2,6 +2,8 @@ package query
 
 import (
 	"errors"
+	"maps"
+	"slices"
 	"time"
 
 	"kafka-retention-exporter/advice"
@@ -18,25 +20,32 @@ var ErrOutageWithAssumptions = errors.New("outage: cannot be combined with set o
 // PlanOutage returns the retention that each topic needs for an outage of its readers. It covers the selected topics.
 // within is the horizon for the volumes.
 func PlanOutage(r *engine.Result, now model.Instant, filter Filter, outage, within time.Duration) answers.OutagePlan {
-	q := capacity.OutageQuestion{Outage: max(1, model.MillisOf(outage))}
-	return answers.NewOutagePlan(planOutage(r, now, filter, q), q.Outage, now.Add(model.MillisOf(within)))
+	length := max(1, model.MillisOf(outage))
+	return answers.NewOutagePlan(FitTopics(r, now, filter, length), length, now.Add(model.MillisOf(within)))
 }
 
-// ReadersInOutage returns the plan for DefaultOutage, with the outage that each reader survives. r must have a report.
-func ReadersInOutage(r *engine.Result, filter Filter) capacity.OutagePlan {
-	return planOutage(r, r.Report.At, filter, capacity.OutageQuestion{Outage: model.MillisOf(DefaultOutage), ByReader: true})
-}
-
-// planOutage completes a question with what the exporter knows, and answers it.
-func planOutage(r *engine.Result, now model.Instant, filter Filter, q capacity.OutageQuestion) capacity.OutagePlan {
+// FitTopics is PlanOutage before its conversion.
+func FitTopics(r *engine.Result, now model.Instant, filter Filter, outage model.Millis) capacity.OutagePlan {
 	topics, isEmpty := filter.topics(r)
 	if isEmpty {
 		return capacity.OutagePlan{Unsure: []string{noTopicMatches}}
 	}
-	q.Factor, q.Topics, q.Poll = DefaultFactor, topics, r.Poll()
-	q.Usage = func(topic string) readers.Topic { return r.Habits.Readers(topic, r.Snapshot, r.Report) }
-	q.Unsettled, q.Restores = unsettledTopics(r), restores(r)
-	return capacity.PlanOutage(q, r.Snapshot, withoutExemptGroups(r, r.Report), now)
+	return capacity.PlanOutage(capacity.OutageQuestion{
+		Outage: outage, Factor: DefaultFactor, Topics: topics, Poll: r.Poll(), Unsettled: unsettledTopics(r), Restores: restores(r),
+		Usage: func(topic string) readers.Topic { return r.Habits.Readers(topic, r.Snapshot, r.Report) },
+	}, r.Snapshot, withoutExemptGroups(r, r.Report), now)
+}
+
+// ReadersByGroup returns each group on all its topics, under their limits without an extension. r must have a report.
+func ReadersByGroup(r *engine.Result) map[string][]capacity.Reader {
+	poll, originals, byGroup := r.Poll(), restores(r), map[string][]capacity.Reader{}
+	for _, topic := range slices.Sorted(maps.Keys(r.Snapshot.Topics)) {
+		all := capacity.ReadersOf(poll, advice.TopicOf(r.Snapshot, r.Report, topic), r.Habits.Readers(topic, r.Snapshot, r.Report))
+		for _, reader := range all.Under(originals[topic]) {
+			byGroup[reader.Group] = append(byGroup[reader.Group], reader)
+		}
+	}
+	return byGroup
 }
 
 // unsettledTopics says, by topic, which trouble of a group rules out a saving.

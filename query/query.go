@@ -1,6 +1,7 @@
 package query
 
 import (
+	"slices"
 	"time"
 
 	"kafka-retention-exporter/advice"
@@ -43,6 +44,8 @@ func Check(r *engine.Result, now model.Instant, within time.Duration, filter Fil
 	verdicts := r.Verdicts
 	if !filter.IsZero() {
 		verdicts = keep(verdicts, func(v *verdict.Verdict) bool { return filter.Selects(v.Group, v.Topic) })
+		groups := slices.CompactFunc(slices.Clone(verdicts), func(a, b verdict.Verdict) bool { return a.Group == b.Group })
+		c = c.Selecting(len(groups), filter.Topics)
 	}
 	if r.Report == nil {
 		return c.WithVerdicts(verdicts, func(int) forecast.Pair { return forecast.Pair{} }, now)

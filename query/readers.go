@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -34,10 +33,4 @@ func withoutExemptGroups(r *engine.Result, report *forecast.Report) *forecast.Re
 	out.UnknownGroups = maps.Clone(out.UnknownGroups)
 	maps.DeleteFunc(out.UnknownGroups, func(group string, _ forecast.Reason) bool { return readers.Of(r.Snapshot, group, "").Exempt() })
 	return &out
-}
-
-// onlyLeftOut reports whether a topic has groups, and none of them is a reader.
-func onlyLeftOut(t readers.Topic) bool {
-	isReader := func(r readers.Behavior) bool { return !r.Standing.IsLeftOut() }
-	return len(t.Readers) > 0 && !slices.ContainsFunc(t.Readers, isReader)
 }

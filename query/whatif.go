@@ -77,7 +77,6 @@ func whatIfOn(ctx context.Context, r *engine.Result, now model.Instant, logs *Lo
 	}
 	q.Replicas = whatif.ReplicasOf(r.Snapshot, topic)
 	q.Release = whatif.ReleasesOf(r.Snapshot)
-	q.Consumed = whatif.Consumed(r.Snapshot, topic) && !onlyLeftOut(q.Usage)
 	topicLogs, failedLookups := logs.read(ctx, topic, q.Changes, now)
 	q.Unsure = append(q.Unsure, failedLookups...)
 	return whatif.WhatIf(q, topicLogs, now)

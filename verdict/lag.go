@@ -42,6 +42,14 @@ const (
 // LagOf returns the lag of a verdict's group on its topic.
 func LagOf(v *Verdict) Lag { return v.lag }
 
+// LagOn is LagOf for a group and topic among some sorted verdicts.
+func LagOn(verdicts []Verdict, key model.ReaderKey) Lag {
+	if v := find(verdicts, key); v != nil {
+		return v.lag
+	}
+	return Lag{}
+}
+
 // PairLag returns the lag on one partition.
 func PairLag(f *forecast.Pair, requirement unread.Requirement) Lag {
 	if hasNoPosition(f) {

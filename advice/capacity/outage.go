@@ -13,7 +13,6 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
-	"kafka-retention-exporter/verdict/unread"
 )
 
 // OutageQuestion asks which retention each topic needs, so that its readers can stop for some time without a loss.
@@ -21,8 +20,6 @@ type OutageQuestion struct {
 	Outage model.Millis
 	Factor float64 // Factor is that of Question.
 	Topics model.Selection
-	// ByReader asks for TopicFit.ByReader.
-	ByReader bool
 	// Poll is the latest one. Its report may be nil.
 	Poll *lowering.Poll
 	// Usage returns how a topic was written and read in the last weeks.
@@ -46,7 +43,7 @@ type OutagePlan struct {
 	Notes  []string
 	// MayLackReaders is set if some groups or partitions are not watched.
 	MayLackReaders bool
-	// OffsetsExpire is set if the committed offsets of some reader would expire in the outage.
+	// OffsetsExpire is set if the committed offsets of a group that must read would expire in the outage.
 	OffsetsExpire bool
 }
 
@@ -59,27 +56,19 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *forecast.Report, no
 	seesAllGroups := len(out.Unsure)+len(s.GroupsUnwatched)+len(s.GroupsHidden) == 0
 	out.MayLackReaders = !seesAllGroups
 	dirs, isChosen := logDirsOf(s), q.Topics.Matcher()
-	var expiring []string
-	named := map[readers.Standing][]string{}
+	named := namedGroups{}
 	var watched model.Millis
 	for t := range advice.TopicsOf(s, report) {
 		raises := overrides{rates: q.Usage(t.Name).Rates}
 		if isChosen(t.Name) {
 			sizing := sizing{OutageQuestion: q, topic: t, known: q.Usage(t.Name), seesAllGroups: seesAllGroups}
 			fit := sizing.fit(s, now)
-			if q.ByReader {
-				fit.ByReader = sizing.byReader(report, fit.Keeps.IsKnown())
-			}
 			if fit.Fit == TooShort {
 				raises.changes = fit.Needs
 			}
 			out.Topics = append(out.Topics, fit)
-			expiring = append(expiring, sizing.groupsThatExpire(report)...)
-			for _, r := range sizing.known.Readers {
-				if r.Standing != readers.Reads {
-					named[r.Standing] = append(named[r.Standing], r.Group)
-				}
-			}
+			named.add(&sizing)
+			out.OffsetsExpire = out.OffsetsExpire || sizing.offsets.AtMost < q.Outage
 			watched = max(watched, fit.Watched)
 		}
 		dirs.add(s, t, raises)
@@ -92,15 +81,35 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *forecast.Report, no
 	slices.SortStableFunc(out.Topics, compareFits)
 	out.Volumes, out.Unread = dirs.volumes(now), unreadDirs(s, q.Topics)
 	out.Notes = []string{advice.WatchedNote(watched)}
-	for _, standing := range slices.Sorted(maps.Keys(named)) {
-		out.Notes = append(out.Notes, standing.About(someNames(named[standing])))
-	}
-	out.OffsetsExpire = len(expiring) > 0
-	if out.OffsetsExpire {
-		out.Notes = append(out.Notes, fmt.Sprintf("the committed offsets of %s would expire in such an outage. No topic's retention prevents that: raise offsets.retention.minutes",
-			someNames(expiring)))
+	for _, text := range slices.Sorted(maps.Keys(named)) {
+		out.Notes = append(out.Notes, "group "+someNames(named[text])+": "+text)
 	}
 	return out
+}
+
+// namedGroups has the groups to which each note applies.
+type namedGroups map[string][]string
+
+// add names the groups of one topic that do not simply read on, or whose offsets expire in the outage.
+func (n namedGroups) add(z *sizing) {
+	add := func(name, note string) { n[note] = append(n[note], name) }
+	for _, r := range z.readers {
+		name := human.Name(r.Group)
+		switch expires := r.MustRead() && r.offsets.AtMost < z.Outage; {
+		case r.WhyItMayRead() != "":
+			name += " (survives " + r.Survives.String() + " on " + r.Topic + ")"
+			add(name, "it only may read, because "+r.WhyItMayRead()+". If it is retired, set required: false")
+		case expires && r.offsets.QuietOn != "":
+			add(name+" (on "+r.offsets.QuietOn+")", QuietRemedy)
+		case expires:
+			add(name, "its committed offsets would expire in such an outage. No topic's retention prevents that: raise offsets.retention.minutes")
+		}
+	}
+	for _, r := range z.known.Readers {
+		if slices.Contains([]readers.Standing{readers.FallsBehind, readers.Exempt, readers.Deleted, readers.Gone}, r.Standing) {
+			add(human.Name(r.Group), r.Standing.Text())
+		}
+	}
 }
 
 func someNames(groups []string) string {
@@ -111,47 +120,9 @@ func someNames(groups []string) string {
 
 func compareFits(a, b TopicFit) int {
 	if a.Fit == TooShort && b.Fit == TooShort {
-		return cmp.Compare(a.Survives.Or(0), b.Survives.Or(0))
+		return cmp.Compare(a.Survives.AtMost, b.Survives.AtMost)
 	}
 	return cmp.Or(cmp.Compare(a.Fit, b.Fit), cmp.Compare(a.DiskChange.Or(0), b.DiskChange.Or(0)))
-}
-
-// topicPairs describes the groups that must read a topic.
-type topicPairs struct {
-	groups  []string // These are sorted.
-	unknown string   // This says why the lag of one is unknown.
-}
-
-// missingOffset says that a group has unread records on a partition where it has never committed, or returns "". No lag shows
-// how long those have waited.
-func missingOffset(f *forecast.Pair) string {
-	isAtRisk := f.Lag().Or(0) > 0 || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever
-	if f.Position.IsCommitted() || !isAtRisk {
-		return ""
-	}
-	return fmt.Sprintf("group %s: it has unread records on %s/%d, and has never committed there", f.Key.Group, f.Key.Topic, f.Key.Partition)
-}
-
-func pairsOf(p *lowering.Poll, topic string) (r topicPairs) {
-	for pairs := range p.GroupsOn(topic) {
-		name, counts := pairs[0].Key.Group, false
-		group := p.Group(name, topic)
-		for i := range pairs {
-			f := &pairs[i]
-			if reason := group.Records(f).Reason; !advice.DependsOnOffset(reason) && reason != unread.Uncommitted && reason != unread.Markers {
-				continue
-			}
-			counts = true
-			if r.unknown == "" {
-				_, doubt := advice.UnknownOffset(f)
-				r.unknown = cmp.Or(doubt, missingOffset(f))
-			}
-		}
-		if counts {
-			r.groups = append(r.groups, name)
-		}
-	}
-	return r
 }
 
 func unreadableGroups(report *forecast.Report) (out []string) {

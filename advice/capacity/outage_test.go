@@ -50,8 +50,8 @@ func TestPlanOutage(t *testing.T) {
 		"2 unknown [] its config":                 func(s *outageScene) { s.Part.LeaderKnown = false },
 		"2 unknown [] group g":                    func(s *outageScene) { s.Pairs[0].Quality.Reason = model.Known(forecast.Stale) },
 
-		"0 enough [] it must be watched for another 10d": func(s *outageScene) { s.usage.Watched = 5 * day },
-		"0 enough [] no reader":                          func(s *outageScene) { s.Pairs[0].Status = forecast.StatusAbandoned },
+		"0 enough [] it must be watched for another 10d":  func(s *outageScene) { s.usage.Watched = 5 * day },
+		"0 enough [] no group is known that must read it": func(s *outageScene) { s.Pairs[0].Status = forecast.StatusAbandoned },
 		"0 enough [] the members of group left read only other topics": func(s *outageScene) {
 			s.Pairs = append(s.Pairs, forecast.Pair{Key: model.PairKey{Group: "left", PartitionKey: s.Part.Key}, Status: forecast.StatusLeft})
 		},

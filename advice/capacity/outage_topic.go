@@ -1,6 +1,7 @@
 package capacity
 
 import (
+	"cmp"
 	"slices"
 
 	"kafka-retention-exporter/advice"
@@ -30,17 +31,19 @@ func (f Fit) String() string { return [...]string{"too_short", "unknown", "can_s
 type TopicFit struct {
 	Topic string
 	Fit   Fit
-	// Reason says why the fit is unknown, or why no saving is named.
+	// Reason says why the fit is unknown, or why no raise or no saving is named.
 	Reason string
-	// Keeps is how long Rule lets the busiest partition keep a record. Survives is that less the usual lag, and is unknown
-	// without readers. Both are model.UnlimitedAge if no limit is ever reached.
-	Keeps, Survives model.Maybe[model.Millis]
-	Rule            model.Rule
-	Readers         []string
-	// Usual is the longest usual lag or period of a reader. Largest is the reader with the largest lag in time.
-	Usual   model.Millis
-	Largest readers.Behavior
-	Needs   []advice.Change
+	// Keeps is how long Rule lets the busiest partition keep a record. It is model.UnlimitedAge if no limit is ever reached.
+	Keeps model.Maybe[model.Millis]
+	Rule  model.Rule
+	// Readers has the groups that must read the topic, and Survives the least outage that one of them survives.
+	Readers  []string
+	Survives Survival
+	MayRead  []Reader
+	// Usual is the longest usual lag or period of Readers. Largest and RecordAge also cover MayRead.
+	Usual, RecordAge model.Millis
+	Largest          Reader
+	Needs            []advice.Change
 	// Disk is the size of all replicas, and DiskChange is what Needs would add to it.
 	Disk, DiskChange model.Maybe[model.Bytes]
 	DiskAt           model.Maybe[model.Instant] // DiskAt is when the oldest part of Disk was read.
@@ -48,8 +51,6 @@ type TopicFit struct {
 	LastWritten      model.Maybe[model.Instant]
 	// Limits has the values of Needs, by config name.
 	Limits map[string]int64
-	// ByReader is sorted by group.
-	ByReader []ReaderFit
 }
 
 const (
@@ -63,38 +64,29 @@ const (
 type sizing struct {
 	OutageQuestion
 	topic         *advice.Topic
-	pairs         topicPairs
 	seesAllGroups bool
 
 	present topicconfig.Limits // These are the lowest that any leader applies, without an extension.
 	known   readers.Topic
-	// usual is the lag of the readers that are expected to read on. The other two are those of all readers.
+	readers []Reader
+	// These cover the groups that must read.
 	usual, largest, backlog topicconfig.Limits
-	judgement               readers.Judgement // This is of the present limits and the outage.
-	losesTombstones         bool
+	records, offsets        Survival
 }
 
 func (z *sizing) fit(s *model.Snapshot, now model.Instant) TopicFit {
 	disk := presentNeed(z.topic, s)
 	out := TopicFit{Topic: z.topic.Name, Disk: disk.Now, DiskAt: disk.ReadAt, Watched: z.known.Watched, LastWritten: lastWritten(z.topic)}
-	z.pairs = pairsOf(z.Poll, z.topic.Name)
-	z.known = z.known.WithGroups(z.pairs.groups)
-	z.readLags(&out)
-	if out.Reason = z.readPartitions(); out.Reason != "" {
-		out.Fit = FitUnknown
-		return out
+	all, restores := ReadersOf(z.Poll, z.topic, z.known), z.Restores[z.topic.Name]
+	z.known, z.readers = all.habits, all.Under(restores)
+	z.sumUp(&out)
+	z.present, out.Reason = all.limits(restores)
+	if out.Reason == "" {
+		keeps, rule := z.known.Survives(z.present, topicconfig.Limits{})
+		out.Keeps, out.Rule = model.Known(keeps), rule
 	}
-	keeps, rule := z.known.Survives(z.present, topicconfig.Limits{})
-	out.Keeps, out.Rule = model.Known(keeps), rule
-	if len(out.Readers) > 0 {
-		settings, _ := z.topic.Config()
-		survives, _ := SurvivedOutage(z.known, z.present, settings, z.usual)
-		tombstonesLast, hasTombstones := settings.TombstonesKept().Get()
-		out.Survives, z.losesTombstones = model.Known(survives), hasTombstones && tombstonesLast-z.usual.Age < z.Outage
-	}
-	z.judgement = z.known.Judge(z.present, readers.Outage(z.Outage))
 	var named topicconfig.Limits
-	out.Fit, named, out.Reason = z.choose(keeps)
+	out.Fit, named, out.Reason = z.choose(&out)
 	out.Limits = map[string]int64{}
 	for _, k := range topicconfig.Keys() {
 		if value := named.Get(k); value != 0 {
@@ -109,53 +101,35 @@ func (z *sizing) fit(s *model.Snapshot, now model.Instant) TopicFit {
 	return out
 }
 
-// readLags sums up the lags of the readers, in z and in their topic's row.
-func (z *sizing) readLags(out *TopicFit) {
-	for _, r := range z.known.Readers {
-		if r.Standing.IsLeftOut() {
+// sumUp sums up the readers, in z and in their topic's row.
+func (z *sizing) sumUp(out *TopicFit) {
+	z.records, z.offsets = Unlimited(), Unlimited()
+	for _, r := range z.readers {
+		switch {
+		case r.MustRead():
+			out.Readers = append(out.Readers, r.Group)
+			z.usual, z.largest, z.backlog = z.usual.Longest(r.Usual()), z.largest.Longest(r.Largest()), z.backlog.Longest(r.Backlog)
+			z.records, z.offsets = z.records.Least(r.records), z.offsets.Least(r.offsets)
+		case r.WhyItMayRead() != "":
+			out.MayRead = append(out.MayRead, r)
+		default:
 			continue
 		}
-		out.Readers = append(out.Readers, r.Group)
-		if r.Standing.IsExpected() {
-			z.usual = z.usual.Longest(r.Usual())
-		}
-		z.largest, z.backlog = z.largest.Longest(r.Largest()), z.backlog.Longest(r.Backlog)
-		r.Time.Largest, r.Time.At = r.Peak()
-		if r.Time.Largest > out.Largest.Time.Largest {
+		if r.LargestLag > out.Largest.LargestLag {
 			out.Largest = r
 		}
+		out.RecordAge = max(out.RecordAge, r.RecordAge)
 	}
-	out.Usual = z.usual.Age
-}
-
-// readPartitions sets the present limits and the rate, or says why it cannot.
-func (z *sizing) readPartitions() (unknown string) {
-	if len(z.topic.Watched) == 0 {
-		return "none of its partitions is watched"
-	}
-	z.present = topicconfig.Limits{Age: topicconfig.Unlimited, Size: topicconfig.Unlimited}
-	z.known.Rate = 0
-	for _, p := range z.topic.Watched {
-		limits := advice.ActiveLimits(advice.ApplyChanges(p.Config, z.Restores[z.topic.Name]))
-		switch {
-		case !p.ConfigKnown:
-			return "its config cannot be read"
-		case limits.Size >= 0 && !p.ByteRate.IsKnown():
-			return "it has retention.bytes, and its write rate is unknown"
-		}
-		z.present = z.present.Shortest(limits)
-		z.known.Rate = max(z.known.Rate, p.ByteRate.Or(0))
-	}
-	return ""
+	out.Usual, out.Survives = z.usual.Age, z.records.Least(z.offsets)
 }
 
 // named returns limits that cover the outage on top of Factor times the usual lag, and are no lower than least. They also keep
-// each backlog for long enough that WhatIf accepts them.
+// each backlog through the outage, and for long enough that WhatIf accepts them.
 func (z *sizing) named(least topicconfig.Limits) topicconfig.Limits {
 	withFactor := topicconfig.Limits{Age: advice.Times(z.Factor, max(leastLag, z.usual.Age)), Size: advice.Times(z.Factor, z.usual.Size)}
 	needed := z.known.Needs(withFactor, z.Outage).Longest(least)
 	if z.backlog.Age > 0 {
-		needed = needed.Longest(z.known.Needs(z.backlog, advice.WhatIfHorizon))
+		needed = needed.Longest(z.known.Needs(z.backlog, max(z.Outage, advice.WhatIfHorizon)))
 	}
 	return topicconfig.Limits{Age: topicconfig.RoundAge(needed.Age), Size: topicconfig.RoundSize(advice.Times(sizeHeadroom, needed.Size))}
 }
@@ -174,11 +148,12 @@ func (z *sizing) raise() (raised topicconfig.Limits) {
 }
 
 // choose decides between a raise, a saving and neither. A limit that stays is 0.
-func (z *sizing) choose(keeps model.Millis) (_ Fit, named topicconfig.Limits, reason string) {
-	if len(z.judgement.With(readers.Loses)) > 0 {
-		return TooShort, z.raise(), ""
+func (z *sizing) choose(fit *TopicFit) (_ Fit, named topicconfig.Limits, reason string) {
+	if z.records.AtMost < z.Outage {
+		named = z.raise()
+		return TooShort, named, z.whyNoRaise(named)
 	}
-	if why := z.whyUnknown(keeps); why != "" {
+	if why := cmp.Or(fit.Reason, z.whyUnknown(fit)); why != "" {
 		return FitUnknown, named, why
 	}
 	// Beside retention.ms, retention.bytes guards the disk, and a lower value would save nothing more.
@@ -200,26 +175,26 @@ func (z *sizing) choose(keeps model.Millis) (_ Fit, named topicconfig.Limits, re
 	return CanShorten, named.With(k, lower), ""
 }
 
-func (z *sizing) hasExpectedReader() bool {
-	return slices.ContainsFunc(z.known.Readers, func(r readers.Behavior) bool { return r.Standing.IsExpected() })
+// whyNoRaise says why some raised limits may not be enough, or returns "".
+func (z *sizing) whyNoRaise(raised topicconfig.Limits) string {
+	switch {
+	case z.records.LimitedBy == byTombstones:
+		return "its tombstones go first, so a reader may keep deleted keys. If it has any, raise delete.retention.ms"
+	case raised == topicconfig.Limits{}:
+		return "a group that is behind has lost records, or soon will. Its page says what to do"
+	}
+	return z.records.Least(z.offsets).Doubt
 }
 
-// whyUnknown says why a topic may not survive the outage although no habit rules that out, or returns "".
-func (z *sizing) whyUnknown(keeps model.Millis) string {
-	behind := z.judgement.With(readers.MayLose)
+// whyUnknown says why a topic may not survive the outage although its readers seem to, or returns "".
+func (z *sizing) whyUnknown(fit *TopicFit) string {
 	switch {
-	case !z.hasExpectedReader() && keeps < z.Outage:
-		return "it keeps less than the outage, and no group is known to read it"
-	case len(behind) > 0:
-		return behind[0].String()
-	case z.losesTombstones:
-		return "its tombstones go first, so a reader may keep deleted keys. If it has any, raise delete.retention.ms"
+	case len(fit.Readers) == 0 && fit.Keeps.Or(0) < z.Outage:
+		return "it keeps less than the outage, and no group is known that must read it"
 	case z.present.Size >= 0 && z.known.Watched < readers.WatchForTraffic:
 		return "it has retention.bytes, and a week of its traffic has yet to be seen"
-	case keeps == model.UnlimitedAge:
-		return ""
 	}
-	return z.pairs.unknown
+	return fit.Survives.Doubt
 }
 
 func (z *sizing) whyNoSaving(lower topicconfig.Limits) string {
@@ -242,8 +217,8 @@ func (z *sizing) whyNoSaving(lower topicconfig.Limits) string {
 		return "some groups or partitions are not watched"
 	case len(mayLose) > 0:
 		return "group " + mayLose[0].Group + " may lose records"
-	case !z.hasExpectedReader():
-		return "no reader is known"
+	case !slices.ContainsFunc(z.readers, func(r Reader) bool { return r.MustRead() }):
+		return "no group is known that must read it"
 	case z.Unsettled[z.topic.Name] != "":
 		return z.Unsettled[z.topic.Name]
 	case z.known.Watched < readers.WatchForHabits:

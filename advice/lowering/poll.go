@@ -37,7 +37,8 @@ type Poll struct {
 	// Reviser can repeat the poll's forecasts. It is nil if Report must not be replaced, as in a dry run of protect.
 	Reviser Reviser
 
-	byTopic map[string][]forecast.Reader // byTopic is filled by the first call of readersOf.
+	byTopic    map[string][]forecast.Reader // byTopic is filled by the first call of readersOf.
+	remembered map[string][]string          // remembered is filled by the first call of Remembered.
 }
 
 // Reviser repeats the forecasts of a poll with facts that were learned only after that poll, such as the committed
@@ -83,6 +84,14 @@ func (p *Poll) readersOf(topic string) []forecast.Reader {
 		}
 	}
 	return p.byTopic[topic]
+}
+
+// Remembered returns the groups of [unread.Requirements.RememberedReaders] on a topic.
+func (p *Poll) Remembered(topic string) []string {
+	if p.remembered == nil {
+		p.remembered = p.Readers.RememberedReaders(p.Snapshot, p.Report)
+	}
+	return p.remembered[topic]
 }
 
 // GroupsOn yields the poll's forecasts for a topic, one group at a time. They are valid only during their iteration.

@@ -46,7 +46,6 @@ func (t Topic) WithGroups(groups []string) Topic {
 // Question is what some limits are judged for.
 type Question struct {
 	isCut, isRollback bool
-	outage            model.Millis
 }
 
 // Cut asks about limits that keep less than the present ones.
@@ -55,8 +54,8 @@ func Cut() Question { return Question{isCut: true} }
 // Rollback asks about the limits from before a raise.
 func Rollback() Question { return Question{isRollback: true} }
 
-// Outage asks whether limits survive an outage that follows each lag. With 0, it asks whether they suffice at all.
-func Outage(length model.Millis) Question { return Question{outage: length} }
+// Suffice asks whether limits suffice at all.
+func Suffice() Question { return Question{} }
 
 // Outcome says whether a group loses records under some limits.
 type Outcome uint8
@@ -136,10 +135,10 @@ func (t Topic) Judge(limits topicconfig.Limits, q Question) (j Judgement) {
 			return false
 		}
 		if !r.Standing.IsLeftOut() {
-			if !remarkIfBelow(t.Needs(r.Usual(), q.outage), recurs) {
-				remarkIfBelow(t.Needs(t.AtBusiest(r.Largest()), q.outage), seenOnce)
+			if !remarkIfBelow(t.Needs(r.Usual(), 0), recurs) {
+				remarkIfBelow(t.Needs(t.AtBusiest(r.Largest()), 0), seenOnce)
 			}
-			remarkIfBelow(t.Needs(r.Backlog, q.outage), backlog)
+			remarkIfBelow(t.Needs(r.Backlog, 0), backlog)
 			remarkIfBelow(topicconfig.Limits{Age: r.Replay.Largest}, replayed)
 		}
 		if r.Standing != Reads {

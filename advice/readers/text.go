@@ -21,10 +21,8 @@ var standingTexts = map[Standing]string{
 	Left:        "its lags are left out, because its members read other topics",
 }
 
-// About returns a line that says what the standing means for a group. The standing must not be Reads.
-func (s Standing) About(group string) string {
-	return "group " + human.Name(group) + ": " + standingTexts[s]
-}
+// Text says what the standing means for a group. The standing must not be Reads.
+func (s Standing) Text() string { return standingTexts[s] }
 
 // String returns the remark as a line that begins with its group.
 func (r Remark) String() string {
@@ -44,7 +42,7 @@ func (r Remark) String() string {
 			"Ask an exporter once it has watched it for %s, on its status page or with --from. If it is retired, set required: false",
 			human.Duration(r.Watched), human.Duration(r.toWatch))
 	case standing:
-		return r.Standing.About(r.Group)
+		text = r.Standing.Text()
 	}
 	return "group " + human.Name(r.Group) + ": " + text
 }

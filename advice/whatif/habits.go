@@ -41,7 +41,7 @@ func (q Question) readersOf(logs []changedLog) readers.Topic {
 // remarks that speak against the limits.
 func (out *Outcome) addHabits(t readers.Topic, logs []changedLog, limits topicconfig.Limits, unsafe map[string]bool) (against readers.Judgement) {
 	first := logs[0]
-	question := readers.Outage(0)
+	question := readers.Suffice()
 	if !out.IsHarmless {
 		question = readers.Cut()
 	}

@@ -5,43 +5,37 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/advice/capacity"
-	"kafka-retention-exporter/advice/readers"
-	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/forecast"
-	"kafka-retention-exporter/verdict/topicconfig"
 )
 
-// Survival is the outage that a topic's readers survive with their usual or present lag, before and after a change. It may be
-// model.UnlimitedAge.
+// Survival is the least outage that the groups which must read a topic survive, before and after a change.
 type Survival struct {
 	HasReaders    bool
-	Before, After model.Maybe[model.Millis]
-	// OffsetsLast is the outage after which the first reader's offsets expire. Before and After are no longer.
-	OffsetsLast model.Millis
+	Before, After capacity.Survival
 }
 
-func (s Survival) isShortened() bool { return s.After.Or(model.UnlimitedAge) < s.Before.Or(0) }
+func (s Survival) isShortened() bool { return s.After.AtMost < s.Before.AtMost }
 
-// survivalOf leaves out the groups whose loss is accepted.
-func survivalOf(t readers.Topic, logs []changedLog, report *forecast.Report, accepted []string) Survival {
-	out := Survival{OffsetsLast: model.UnlimitedAge}
-	var usual topicconfig.Limits
-	for _, r := range t.Readers {
-		if r.Standing.IsExpected() && !slices.Contains(accepted, r.Group) {
-			out.HasReaders, usual = true, usual.Longest(capacity.LagBeforeOutage(r))
-			out.OffsetsLast = min(out.OffsetsLast, capacity.OffsetsLast(t, r, report).Or(model.UnlimitedAge))
+// addSurvival leaves out the groups whose loss is accepted. Each group that only may read gets a note with its own outage.
+// It reports whether any group must or may read the topic.
+func (out *Outcome) addSurvival(q Question) (isRead bool) {
+	all := capacity.ReadersOf(q.Poll, advice.TopicOf(q.Poll.Snapshot, q.Poll.Report, q.Topic), q.Usage)
+	before, after := all.Under(nil), all.Under(q.Changes)
+	s := Survival{Before: capacity.Unlimited(), After: capacity.Unlimited()}
+	for i, r := range before {
+		switch {
+		case slices.Contains(q.AcceptLoss, r.Group):
+		case r.MustRead():
+			s = Survival{true, s.Before.Least(r.Survives), s.After.Least(after[i].Survives)}
+		case r.WhyItMayRead() != "":
+			const format = "it only may read, because %s. Outage that it survives: %v now, and %v after the change"
+			out.Notes = append(out.Notes, groupCaveat("may_read", r.Group, format, r.WhyItMayRead(), r.Survives, after[i].Survives))
 		}
 	}
-	under := func(settingsOf func(changedLog) model.Settings) model.Maybe[model.Millis] {
-		limits, isKnown := advice.ActiveLimits(settingsOf(logs[0])), out.HasReaders
-		for _, l := range logs {
-			own := advice.ActiveLimits(settingsOf(l))
-			limits, isKnown = limits.Shortest(own), isKnown && (own.Size < 0 || l.ByteRate.IsKnown())
-		}
-		survives, _ := capacity.SurvivedOutage(t, limits, settingsOf(logs[0]), usual)
-		return model.MaybeOf(min(survives, out.OffsetsLast), isKnown)
+	out.Survival = s
+	if !s.After.Time().IsKnown() {
+		out.Notes = append(out.Notes, caveatsOf("outage_in_doubt", "the outage is unknown: "+s.After.Doubt)...)
+	} else if s.After.QuietOn != "" {
+		out.Notes = append(out.Notes, caveatsOf("quiet_partition", s.After.QuietOn+": "+capacity.QuietRemedy)...)
 	}
-	out.Before = under(func(l changedLog) model.Settings { return l.Settings })
-	out.After = under(func(l changedLog) model.Settings { return l.proposed })
-	return out
+	return slices.ContainsFunc(before, func(r capacity.Reader) bool { return r.MustRead() || r.WhyItMayRead() != "" })
 }

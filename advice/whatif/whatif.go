@@ -36,8 +36,6 @@ type Question struct {
 	Unsure []Caveat
 	// Release is each broker's Kafka release; see ReleasesOf.
 	Release map[model.BrokerID]model.Release
-	// Consumed is set if a group reads the topic, even one without a committed offset; see Consumed.
-	Consumed bool
 	// NotFound is set if the brokers say that the topic does not exist.
 	NotFound bool
 	// Usage has the readers' habits, and WithoutMembers the groups that have no members now.
@@ -188,7 +186,8 @@ func (out *Outcome) addChanges(q Question, logs []forecast.Log, now model.Instan
 		changed = append(changed, changedLog{l, others, advice.ApplyChanges(l.Settings, q.Changes), q.nextCheck(l, now), now})
 	}
 	topic := q.readersOf(changed)
-	out.Empties, out.Survival = empties(changed), survivalOf(topic, changed, q.Poll.Report, q.AcceptLoss)
+	out.Empties = empties(changed)
+	isRead := out.addSurvival(q)
 	question := loweringOf(q.Topic, changed, topic, forecasts)
 	question.OtherwiseSooner = question.OtherwiseSooner || out.Empties || out.Survival.isShortened()
 	out.IsHarmless = !lowering.MayDeleteSooner(q.Poll, question)
@@ -208,7 +207,7 @@ func (out *Outcome) addChanges(q Question, logs []forecast.Log, now model.Instan
 		}
 	}
 	question.Remarks = out.addHabits(topic, changed, question.Lower, isUnsafe)
-	if len(isUnsafe) == 0 && !q.Consumed && !out.IsHarmless {
+	if len(isUnsafe) == 0 && !isRead && !out.IsHarmless {
 		out.addNoReader(q, out.effect())
 	}
 	for name, loses := range isUnsafe {
@@ -290,16 +289,6 @@ func empties(logs []changedLog) bool {
 		keeps = keeps || l.next.After < l.Marks.End || l.Arriving > 0 || l.proposed.Tiered
 	}
 	return deletes && !keeps
-}
-
-// Consumed reports whether a watched group has a committed offset, an assignment or a subscription on
-// a topic.
-func Consumed(s *model.Snapshot, topic string) bool {
-	topics := map[string]bool{}
-	for _, g := range s.Groups {
-		advice.ForEachTopicOf(&g, func(topic string) { topics[topic] = true })
-	}
-	return topics[topic]
 }
 
 // ReplicasOf returns the replica count of each partition of a topic.

@@ -35,7 +35,9 @@ func reader(group string, committed model.Offset, lag model.Millis) forecast.Gro
 
 func propose(t *testing.T, changes ...string) whatif.Question {
 	t.Helper()
-	q := whatif.Question{Topic: "t", Factor: 2, Replicas: map[model.PartitionKey]int{{Topic: "t"}: 3}, Poll: advicetest.Healthy().Poll()}
+	cluster := advicetest.Healthy()
+	cluster.Pairs = nil // Each test gives its log its own readers.
+	q := whatif.Question{Topic: "t", Factor: 2, Replicas: map[model.PartitionKey]int{{Topic: "t"}: 3}, Poll: cluster.Poll()}
 	for _, text := range changes {
 		c, err := advice.ParseChange(text)
 		if err != nil {

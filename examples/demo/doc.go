@@ -8,7 +8,7 @@
 // earlier. While a group is below the log start, the demo also shows the dry run of the command recover for it.
 // On a second topic, someone raises the retention for a group that then catches up. The demo shows the dry run of rollback for that.
 //
-// The groups belong to the owners finance and data. /report?owner=finance lists a dead group after 15 minutes, and
+// The groups belong to the owners finance and data. /report?owner=finance has a group that seems dead after an hour, and
 // /report?owner=data a topic that nobody reads.
 //
 // With --protect there are two groups. One stalls for longer than the retention and loses nothing, because protect

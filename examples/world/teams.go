@@ -6,13 +6,14 @@ import (
 	"context"
 	"errors"
 	"os"
+	"slices"
 	"time"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/fakebroker"
 )
 
-// The dead group has left a few records of an old topic unread. The report lists it after 15 minutes.
+// The dead group has left a few records of an old topic unread. They are over three days old, so the report calls it dead after an hour.
 const (
 	deadGroup   = "old-billing"
 	oldTopic    = "orders-v1"
@@ -37,15 +38,16 @@ func writeOverrides() (name string, _ error) {
 
 // addLeftovers creates both topics with some records, and the dead group.
 func addLeftovers(ctx context.Context, cluster *fakebroker.Cluster) error {
-	records := make([]fakebroker.Record, 100)
-	for i := range records {
-		records[i] = fakebroker.Record{Timestamp: model.InstantOf(time.Now()), Value: make([]byte, recordSize)}
-	}
-	for _, topic := range []string{oldTopic, unreadTopic} {
-		if err := cluster.CreateTopic(ctx, topic, 1, map[string]string{"retention.ms": millis(7 * 24 * time.Hour)}); err != nil {
+	const day = 24 * time.Hour
+	for _, topic := range []struct {
+		name           string
+		age, retention time.Duration
+	}{{oldTopic, 3*day + time.Hour, 30 * day}, {unreadTopic, 0, 7 * day}} {
+		record := fakebroker.Record{Timestamp: model.InstantOf(time.Now().Add(-topic.age)), Value: make([]byte, recordSize)}
+		if err := cluster.CreateTopic(ctx, topic.name, 1, map[string]string{"retention.ms": millis(topic.retention)}); err != nil {
 			return err
 		}
-		if _, err := cluster.Produce(ctx, topic, 0, records...); err != nil {
+		if _, err := cluster.Produce(ctx, topic.name, 0, slices.Repeat([]fakebroker.Record{record}, 100)...); err != nil {
 			return err
 		}
 	}

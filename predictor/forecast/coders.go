@@ -66,7 +66,7 @@ func (l *Loss) code(c *rows.Coder) {
 
 func (e *Expiry) code(c *rows.Coder) {
 	c.Flags(&e.Undated)
-	c.Instants(&e.At, &e.Estimate)
+	c.Instants(&e.At, &e.Estimate, &e.CommittedAfter)
 }
 
 func (u *Unconsumed) code(c *rows.Coder) {

@@ -286,4 +286,8 @@ func (fc *forecaster) addTopicFields(e *readers.Entry, f *Pair) {
 		f.Position.Renewed, f.Expiry.Undated = e.Expiry.Renewed, e.Expiry.Undated
 		f.Position.DeletionLooksLikeExpiry = e.DeletionLooksLikeExpiry
 	}
+	if e.HasOffset() && e.Expiry.At == model.Forever && e.Group.Kind != model.KindClassic {
+		after := e.Pair.LastCommit().Save().After
+		f.Expiry.CommittedAfter = model.MaybeOf(after, after != 0)
+	}
 }

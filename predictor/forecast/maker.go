@@ -184,21 +184,10 @@ func whyNoPairs(g *model.Group) Reason {
 // idleSince returns Report.IdleSince.
 func idleSince(x *readers.Index) map[string]model.Instant {
 	out := map[string]model.Instant{}
-	var group *model.Group
-	var isEmpty, hasOffsets bool
-	var lastCommitAt model.Instant
 	for i := range x.Entries {
-		e := &x.Entries[i]
-		if e.Group != group {
-			group, hasOffsets, lastCommitAt = e.Group, false, 0
-			isEmpty = group.State == model.EmptyState
-		}
-		if isEmpty && e.Pair != nil && e.Pair.HasOffset() {
-			hasOffsets, lastCommitAt = true, max(lastCommitAt, e.Pair.LastCommit().MadeBefore())
-		}
-		if isLast := i+1 == len(x.Entries) || x.Entries[i+1].Group != group; isLast && hasOffsets {
-			_, lastMembersAt := x.Groups.Lifetime(group.Name)
-			out[group.Name] = max(lastCommitAt, lastMembersAt.Or(0))
+		if e := &x.Entries[i]; e.Group.State == model.EmptyState && e.Pair != nil {
+			_, lastMembersAt := x.Groups.Lifetime(e.Group.Name)
+			out[e.Group.Name] = max(out[e.Group.Name], e.Pair.LastCommit().MadeBefore(), lastMembersAt.Or(0))
 		}
 	}
 	return out

@@ -195,6 +195,9 @@ type Expiry struct {
 	Estimate model.Maybe[model.Instant]
 	// Undated is set if the group has stopped, and neither time can be found. The offset may then expire at any time.
 	Undated bool
+	// CommittedAfter is a lower bound on the time of the last commit. It is known only while members keep an offset that will
+	// expire by that time once they have left, as under KIP-848.
+	CommittedAfter model.Maybe[model.Instant]
 }
 
 // LossCounts counts what a group has lost on a partition. A state file carries the counts across restarts.

@@ -20,7 +20,7 @@ type Report struct {
 	Replicas map[model.PartitionKey]logs.ReplicaOutlook
 	// Groups holds an outlook for each group whose offsets can expire, by group name.
 	Groups map[string]GroupOutlook
-	// IdleSince has, for each group with offsets and without members, the time since which no poll has seen a member or a new commit.
+	// IdleSince has, for each group with forecasts and without members, the time since which no poll has seen a member or a new commit.
 	// That is 0 if none ever has.
 	IdleSince      map[string]model.Instant
 	WithoutOffsets TopicsWithoutOffsets

@@ -42,6 +42,8 @@ type Check struct {
 	Problems []string `json:"problems"`
 	// Groups counts the groups that were checked.
 	Groups int `json:"groups,omitempty"`
+	// NamedTopics has the values of the filter `topic`.
+	NamedTopics []string `json:"named_topics,omitempty"`
 	// ExpiredLosses lists what was deleted unread for groups that have not returned since their offsets expired. It comes only from a
 	// running exporter, and does not change the exit code.
 	ExpiredLosses []ExpiredLoss `json:"expired_losses,omitempty"`

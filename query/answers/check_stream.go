@@ -144,6 +144,12 @@ func (c CheckStream) WithGroupsWithoutOffsets(count int, risks []advice.Risk) Ch
 	return c
 }
 
+// Selecting sets the number of groups that a filter has selected, and the topics that it names.
+func (c CheckStream) Selecting(groups int, topics []string) CheckStream {
+	c.rest.Groups, c.rest.NamedTopics = groups, topics
+	return c
+}
+
 // WithRaises adds raises, which do not change the exit code.
 func (c CheckStream) WithRaises(raises []raised.Raise) CheckStream {
 	c.rest.Raises = Raises(raises, c.login)

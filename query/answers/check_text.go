@@ -28,7 +28,7 @@ func (c Check) Summary(w io.Writer, now model.Instant) error {
 	expired, raises := human.Fold(c.ExpiredLosses, ExpiredLoss.kind), human.Fold(c.Raises, Raise.isSafe)
 	writeExpiredLosses(p, expired, maxExplanations)
 	writeRaises(p, raises)
-	for _, kind := range groupBy(findingsThatConcern(entries, c.Findings), func(f Finding) string { return f.Finding }) {
+	for _, kind := range groupBy(c.findingsThatConcern(entries), func(f Finding) string { return f.Finding }) {
 		topics := distinct(kind, func(f Finding) string { return f.Topic })
 		p.section()
 		p.linef("%s on %s: %s", kind[0].Finding, human.Count(len(topics), "topic"), human.List(topics, maxNames))
@@ -55,7 +55,8 @@ func (c Check) Summary(w io.Writer, now model.Instant) error {
 
 // findingsThatConcern returns the findings on the topics of some entries. It leaves out those that healthy topics have,
 // and outlives_retention, which Kafka's default segment.ms causes and which loses no record.
-func findingsThatConcern(entries []entry, all []Finding) []Finding {
+// A topic that was named keeps all its findings.
+func (c Check) findingsThatConcern(entries []entry) []Finding {
 	topics, harmless := map[string]bool{}, map[string]bool{}
 	for _, e := range entries {
 		topics[e.Topic] = true
@@ -63,7 +64,10 @@ func findingsThatConcern(entries []entry, all []Finding) []Finding {
 	for _, kind := range findings.Kinds() {
 		harmless[kind.String()] = kind.Harmless() || kind == findings.OutlivesRetention
 	}
-	return slices.DeleteFunc(slices.Clone(all), func(f Finding) bool { return !topics[f.Topic] || harmless[f.Finding] })
+	return slices.DeleteFunc(slices.Clone(c.Findings), func(f Finding) bool {
+		concernsEntry := topics[f.Topic] && !harmless[f.Finding]
+		return !concernsEntry && !slices.Contains(c.NamedTopics, f.Topic)
+	})
 }
 
 // Table writes a row for each partition at risk, with exact times and sizes, and every explanation and finding.
@@ -154,6 +158,8 @@ func (c Check) conclusion(entries []entry) string {
 		text = "No group is at risk within " + human.Duration(c.within()) + "."
 	case c.Groups > 0:
 		text += " " + human.Count(c.Groups, "group") + " checked."
+	default:
+		text += " There is no group to check."
 	}
 	if others > 0 {
 		text += " The table also lists " + human.Count(others, "group") + " with a later or different risk."

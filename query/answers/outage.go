@@ -31,15 +31,17 @@ type TopicFit struct {
 	Topic string `json:"topic"`
 	// Fit says how the retention compares with what the readers need.
 	Fit string `json:"fit"`
-	// Reason says why the fit is unknown, or why no shorter retention is suggested.
+	// Reason says why the fit is unknown, or why no raise or no shorter retention is suggested.
 	Reason string `json:"reason,omitempty"`
 	// KeepsMs is how long the busiest partition keeps a record at its busiest time, where -1 is unlimited. A raise by `protect` is
 	// left out.
 	KeepsMs Number `json:"keeps_ms"`
 	// Rule is the limit that decides `keeps_ms`.
 	Rule string `json:"rule,omitempty"`
-	// Readers lists the groups that are expected to read the topic.
+	// Readers lists the groups that must read the topic.
 	Readers []string `json:"readers"`
+	// MayRead lists the groups that only may read it. They ask for no raise.
+	MayRead []MayRead `json:"may_read,omitempty"`
 	// UsualLagMs is the longest usual lag of a reader, or the time between a job's runs.
 	UsualLagMs int64 `json:"usual_lag_ms"`
 	// LargestLagMs is the largest lag that a reader has had.
@@ -48,8 +50,12 @@ type TopicFit struct {
 	LargestLagBy string `json:"largest_lag_consumergroup,omitempty"`
 	// LargestLagAt is when it had that lag.
 	LargestLagAt When `json:"largest_lag_at,omitzero"`
-	// SurvivesMs is the longest outage without a loss, where -1 is unlimited. It is null without readers.
+	// RecordAgeMs is the age of the readers' next records by their timestamps. It is absent unless that is clearly more than their lag.
+	RecordAgeMs int64 `json:"record_age_ms,omitempty"`
+	// SurvivesMs is the least outage that one of `readers` survives, where -1 is unlimited. It is null without readers, or if it is unknown.
 	SurvivesMs Number `json:"survives_ms"`
+	// LimitedBy is the config that ends that time.
+	LimitedBy string `json:"limited_by,omitempty"`
 	// Needs has the limits that cover the outage plus twice the usual lag, each as name=value.
 	Needs []string `json:"needs"`
 	// Disk is the topic's present size on all replicas.
@@ -64,6 +70,20 @@ type TopicFit struct {
 	LastWritten When `json:"last_written"`
 	// Limits has the values of `needs`, by config name.
 	Limits map[string]int64 `json:"limits,omitempty"`
+}
+
+// MayRead is a group that only may read a topic.
+type MayRead struct {
+	Group  string `json:"consumergroup"` // Group is the group's ID.
+	Topic  string `json:"topic"`         // Topic is the topic's name.
+	Reason string `json:"reason"`        // Reason says why it is not sure to read it.
+	// SurvivesMs is the outage that it survives there, where -1 is unlimited. It is null if that is unknown.
+	SurvivesMs Number `json:"survives_ms"`
+}
+
+// NewMayRead converts a reader.
+func NewMayRead(r capacity.Reader) MayRead {
+	return MayRead{r.Group, r.Topic, r.WhyItMayRead(), LimitedTime(r.Survives.Time())}
 }
 
 // NewOutagePlan converts a plan and sets its exit code. A volume holds the raises unless it is full by horizon.
@@ -110,12 +130,15 @@ func volumesLast(plan *capacity.OutagePlan, horizon model.Instant) *bool {
 
 // NewTopicFit converts one topic of a plan.
 func NewTopicFit(t *capacity.TopicFit) TopicFit {
-	largest := t.Largest.Time
 	out := TopicFit{
-		Topic: t.Topic, Fit: t.Fit.String(), Reason: t.Reason, KeepsMs: LimitedTime(t.Keeps), SurvivesMs: LimitedTime(t.Survives),
+		Topic: t.Topic, Fit: t.Fit.String(), Reason: t.Reason, KeepsMs: LimitedTime(t.Keeps),
+		MayRead: convert(t.MayRead, NewMayRead), RecordAgeMs: int64(t.RecordAge), LimitedBy: t.Survives.LimitedBy,
 		Readers: append([]string{}, t.Readers...), UsualLagMs: int64(t.Usual), Needs: []string{}, Limits: t.Limits,
-		LargestLagMs: int64(largest.Largest), LargestLagBy: t.Largest.Group, LargestLagAt: When{model.MaybeOf(largest.At, largest.At != 0)},
+		LargestLagMs: int64(t.Largest.LargestLag), LargestLagBy: t.Largest.Group, LargestLagAt: When{model.MaybeOf(t.Largest.LargestLagAt, t.Largest.LargestLag > 0)},
 		Disk: number(t.Disk), DiskAt: When{t.DiskAt}, DiskChange: number(t.DiskChange), WatchedMs: int64(t.Watched), LastWritten: When{t.LastWritten},
+	}
+	if len(t.Readers) > 0 {
+		out.SurvivesMs = LimitedTime(t.Survives.Time())
 	}
 	if t.Rule != 0 {
 		out.Rule = t.Rule.String()

@@ -40,7 +40,7 @@ func fitCells(topics []TopicFit) FitCells {
 		Keeps:    timeSpan(topics, func(t TopicFit) Number { return t.KeepsMs }),
 		Survives: timeSpan(topics, func(t TopicFit) Number { return t.SurvivesMs }),
 		Disk:     totalOf(topics, func(t TopicFit) total { return t.Disk.total() }).bytes(),
-		Lag:      largestLag(topics), Needs: first.Fit,
+		Lag:      largestLag(topics), Needs: spaced(first.Fit),
 	}
 	if first.Rule != "" {
 		c.Keeps += " by " + first.Rule
@@ -53,6 +53,9 @@ func fitCells(topics []TopicFit) FitCells {
 		c.Survives = "-"
 	case slices.ContainsFunc(topics, maySurviveLess):
 		c.Survives = "at most " + c.Survives
+	}
+	if first.LimitedBy == capacity.ByOffsetsExpiry && first.SurvivesMs.IsKnown() {
+		c.Survives += " by offsets"
 	}
 	limits := namedLimits(topics)
 	if len(limits) == 0 {
@@ -92,7 +95,7 @@ func namedLimits(topics []TopicFit) (texts []string) {
 // largestLag returns the lag of the topic on which it is largest.
 func largestLag(topics []TopicFit) string {
 	largest := slices.MaxFunc(topics, func(a, b TopicFit) int {
-		return cmp.Compare(max(a.LargestLagMs, a.UsualLagMs), max(b.LargestLagMs, b.UsualLagMs))
+		return cmp.Compare(a.LargestLagMs, b.LargestLagMs)
 	}).lag()
 	if slices.ContainsFunc(topics, func(t TopicFit) bool { return t.lag() != largest }) {
 		return "up to " + largest
@@ -102,21 +105,25 @@ func largestLag(topics []TopicFit) string {
 
 func (t TopicFit) lag() string {
 	switch {
+	case t.RecordAgeMs > 0:
+		return human.Duration(model.Millis(t.LargestLagMs)) + " (records " + human.Duration(model.Millis(t.RecordAgeMs)) + " old)"
 	case t.LargestLagMs > t.UsualLagMs:
 		return human.Duration(model.Millis(t.LargestLagMs)) + " (one time)"
-	case t.UsualLagMs > 0:
-		return human.Duration(model.Millis(t.UsualLagMs))
-	case len(t.Readers) > 0:
+	case t.LargestLagMs > 0:
+		return human.Duration(model.Millis(t.LargestLagMs))
+	case t.readerCount() > 0:
 		return "none seen"
 	}
 	return "-"
 }
 
+func (t TopicFit) readerCount() int { return len(t.Readers) + len(t.MayRead) }
+
 // fitKind is what the topics of one row share.
 type fitKind struct {
-	fit, rule             string
-	neededAge             int64
-	needsSize, hasReaders bool
+	fit, rule                        string
+	neededAge                        int64
+	needsSize, hasReaders, byOffsets bool
 	// keeps and survives have the word that stands in place of such a time.
 	keeps, survives string
 }
@@ -129,7 +136,8 @@ func (t TopicFit) kind() fitKind {
 		return time.duration()
 	}
 	_, needsSize := t.Limits[string(topicconfig.RetentionBytes)]
-	return fitKind{t.Fit, t.Rule, t.Limits[string(topicconfig.RetentionMs)], needsSize, len(t.Readers) > 0, word(t.KeepsMs), word(t.SurvivesMs)}
+	byOffsets := t.LimitedBy == capacity.ByOffsetsExpiry
+	return fitKind{t.Fit, t.Rule, t.Limits[string(topicconfig.RetentionMs)], needsSize, len(t.Readers) > 0, byOffsets, word(t.KeepsMs), word(t.SurvivesMs)}
 }
 
 // Summary writes the totals, a row for each topic or for many of a kind, and the whatif commands for the largest savings.
@@ -179,7 +187,7 @@ func (p OutagePlan) writeRows(out *printer, rows [][]TopicFit) {
 	}
 	out.table([]string{"TOPIC", "KEEPS", "READERS", "LARGEST LAG", "SURVIVES", "NEEDS", "DISK"}, convert(rows, func(topics []TopicFit) []string {
 		c := fitCells(topics)
-		readers := human.Span(topics, func(t TopicFit) int { return len(t.Readers) }, human.Int)
+		readers := human.Span(topics, TopicFit.readerCount, human.Int)
 		return []string{human.Names(topics, "topic", TopicFit.name), c.Keeps, readers, c.Lag, c.Survives, c.Needs, strings.TrimSpace(c.Disk + " " + c.DiskChange)}
 	}))
 	out.section()
@@ -216,9 +224,12 @@ func (p OutagePlan) writeNotes(out *printer, reasons [][][]TopicFit, limit int) 
 		if len(alike) > 1 {
 			names += ", for reasons like that of " + first.Topic
 		}
-		if first.Fit == capacity.FitUnknown.String() {
+		switch first.Fit {
+		case capacity.TooShort.String():
+			out.linef("about %s: %s", names, first.Reason)
+		case capacity.FitUnknown.String():
 			out.linef("cannot tell for %s: %s", names, first.Reason)
-		} else {
+		default:
 			out.linef("do not shorten %s: %s", names, first.Reason)
 		}
 	}
@@ -232,7 +243,7 @@ func (p OutagePlan) Verdict() string {
 	for i := range p.Topics {
 		switch t := &p.Topics[i]; t.Fit {
 		case capacity.TooShort.String():
-			more.add(t.DiskChange.Get())
+			more.add(t.DiskChange.Or(0), t.DiskChange.IsKnown() || len(t.Needs) == 0)
 		case capacity.CanShorten.String():
 			less.add(-t.DiskChange.Or(0), true)
 		}

@@ -1,9 +1,9 @@
 package answers
 
 import (
-	"cmp"
 	"slices"
 
+	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/advice/whatif"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict/unread"
@@ -44,7 +44,7 @@ type Outcome struct {
 	Pending []Loss `json:"pending,omitempty"`
 	// Smallest has the smallest limits that are enough for all groups.
 	Smallest Smallest `json:"smallest_safe"`
-	// Survives is the outage that the readers survive. It is absent if no group is expected to read the topic.
+	// Survives is the outage that the readers survive. It is absent if no group must read the topic.
 	Survives *Survival `json:"survives,omitempty"`
 	// Unsure says which information is missing. Unless it is empty, `safe` is not reliable.
 	Unsure []string `json:"unsure"`
@@ -78,12 +78,14 @@ type Caveat struct {
 	IsNote bool `json:"is_note,omitempty"`
 }
 
-// Survival is the longest outage without a loss that may follow the usual or present lag of a topic's readers.
+// Survival is the longest outage without a loss for the groups that must read a topic.
 type Survival struct {
 	// BeforeMs is that time under the present config, where -1 is unlimited.
 	BeforeMs Number `json:"before_ms"`
 	// AfterMs is that time after the change, where -1 is unlimited.
 	AfterMs Number `json:"after_ms"`
+	// AfterAtMostMs is an upper bound on `after_ms`, even if that is unknown.
+	AfterAtMostMs Number `json:"after_at_most_ms"`
 	// ByOffsetsExpiry is true if `after_ms` is the time after which committed offsets expire, which no topic config changes.
 	ByOffsetsExpiry bool `json:"by_offsets_expiry,omitempty"`
 	// TooShortForMs is the outage that was asked about, if `after_ms` is less.
@@ -213,12 +215,13 @@ func (a WhatIf) Surviving(outage model.Millis) WhatIf {
 	}
 	out := WhatIf{Topics: []Outcome{}, FromFile: a.FromFile, Unchanged: a.Unchanged}
 	for _, o := range a.Topics {
-		switch survives := cmp.Or(o.Survives, &Survival{}); {
-		case !a.countsLosses(o), o.Survives == nil && len(o.Safe) == 0:
+		switch survives := o.Survives; {
+		case !a.countsLosses(o), survives == nil:
+		case 0 <= survives.AfterAtMostMs.Or(-1) && survives.AfterAtMostMs.Or(0) < int64(outage):
+			o.Survives = new(*survives)
+			o.Survives.TooShortForMs = int64(outage)
 		case !survives.AfterMs.IsKnown():
 			o.addCaveat(Caveat{Kind: "outage_unknown", Subject: o.Topic, Text: "topic " + o.Topic + ": the outage that its readers survive is unknown"})
-		case 0 <= survives.AfterMs.Or(0) && survives.AfterMs.Or(0) < int64(outage):
-			o.Survives = &Survival{survives.BeforeMs, survives.AfterMs, survives.ByOffsetsExpiry, int64(outage)}
 		}
 		out.add(o)
 	}
@@ -250,8 +253,10 @@ func outcomeOf(o whatif.Outcome, factor float64) Outcome {
 		},
 	}
 	if s := o.Survival; s.HasReaders {
-		byExpiry := s.After == model.Known(s.OffsetsLast) && s.OffsetsLast != model.UnlimitedAge
-		out.Survives = &Survival{BeforeMs: LimitedTime(s.Before), AfterMs: LimitedTime(s.After), ByOffsetsExpiry: byExpiry}
+		out.Survives = &Survival{
+			BeforeMs: LimitedTime(s.Before.Time()), AfterMs: LimitedTime(s.After.Time()),
+			AfterAtMostMs: LimitedTime(model.Known(s.After.AtMost)), ByOffsetsExpiry: s.After.LimitedBy == capacity.ByOffsetsExpiry,
+		}
 	}
 	for _, c := range o.Changes {
 		out.Changes = append(out.Changes, c.String())

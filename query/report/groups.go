@@ -2,46 +2,60 @@ package report
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"kafka-retention-exporter/advice/capacity"
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/unread"
 )
 
-// A group seems dead, and a topic unused, once it has been idle for longIdle, or for all the time watched if that is shortestWatch.
-const (
-	longIdle      = model.Millis(3 * 24 * 3_600_000)
-	shortestWatch = model.Millis(15 * 60_000)
-)
-
-// Group is a group in use, on its worst topic for each figure.
+// Group is a group on its worst topic for each figure. That may be a topic which the filters do not select.
 type Group struct {
 	// Group is the group's ID.
 	Group string `json:"consumergroup"`
-	// LagMs is the age of its oldest unread record. It is null if that is unknown.
+	// LagMs is for how long its oldest unread record has waited. It is null if that is unknown.
 	LagMs answers.Number `json:"lag_ms"`
+	// LagOn is the topic of that record. It is absent if the group keeps up.
+	LagOn string `json:"lag_on,omitempty"`
 	// LagIsLowerBound is true if the age is unknown on some partition, so that the true lag may be larger.
 	LagIsLowerBound bool `json:"lag_is_lower_bound,omitempty"`
+	// LagIsUpperBound is true if the true lag may be anything below, as for a few offsets that may be an aborted transaction.
+	LagIsUpperBound bool `json:"lag_is_upper_bound,omitempty"`
 	// LagMarginMs is by how much the true age may differ, if the record arrived while the exporter was not polling.
 	LagMarginMs int64 `json:"lag_margin_ms,omitempty"`
+	// RecordAgeMs is the age of its next records by their timestamps. It is absent unless that is clearly more than its lag.
+	RecordAgeMs int64 `json:"record_age_ms,omitempty"`
+	// Unread counts its unread offsets that are still in the logs, on the topics where it has a forecast.
+	Unread int64 `json:"unread_records"`
+	// FallsBehind is true if its lag on `lag_on` is growing.
+	FallsBehind bool `json:"falls_behind,omitempty"`
 	// BehindSince is about when it last kept up. It is absent unless the group is behind.
 	BehindSince answers.When `json:"behind_since,omitzero"`
 	// LargestLagMs is its largest lag of the last five weeks.
 	LargestLagMs int64 `json:"largest_lag_ms"`
 	// LargestLagAt is when it had that lag.
 	LargestLagAt answers.When `json:"largest_lag_at,omitzero"`
-	// SurvivesMs is the longest outage without a loss that may follow its usual or present lag, where -1 is unlimited. It is null if
-	// that is unknown on some topic.
+	// SurvivesMs is the longest outage from now on that loses no record and no offset, where -1 is unlimited. It is null if that is
+	// unknown on some topic.
 	SurvivesMs answers.Number `json:"survives_ms"`
+	// Unknown says why the outage may be shorter than the known limits allow.
+	Unknown string `json:"survives_unknown,omitempty"`
 	// LimitedBy is the config that ends that time.
 	LimitedBy string `json:"limited_by,omitempty"`
 	// LimitedOn is the topic on which it does.
 	LimitedOn string `json:"limited_on,omitempty"`
+	// QuietOn names the quiet partition whose offset expires first, if there is one.
+	QuietOn string `json:"quiet_partition,omitempty"`
+	// MayRead has the topics that it only may read.
+	MayRead []answers.MayRead `json:"may_read,omitempty"`
+	// IdleSince is set if the group seems dead, which is a guess. It has shown neither a member nor progress since then.
+	IdleSince answers.When `json:"idle_since,omitzero"`
 
 	survives  model.Millis // It covers the topics on which it is known.
 	isPartial bool
@@ -56,101 +70,83 @@ func (g Group) backlog() int64 {
 	return g.LagMs.Or(0)
 }
 
-// DeadGroup is a group that seems dead.
-type DeadGroup struct {
-	// Group is the group's ID.
-	Group string `json:"consumergroup"`
-	// IdleSince is the time since which the exporter has seen neither a member nor a new commit.
-	IdleSince answers.When `json:"idle_since"`
-	// Unread counts its unread offsets that are still in the log.
-	Unread int64 `json:"unread_records"`
-}
-
-// groups returns the selected groups, which are either in use or seem dead.
-func (m *maker) groups() (inUse []Group, dead []DeadGroup) {
-	fits := map[model.ReaderKey]*capacity.ReaderFit{}
-	for _, topic := range m.plan.Topics {
-		for i := range topic.ByReader {
-			fits[model.ReaderKey{Group: topic.ByReader[i].Group, Topic: topic.Topic}] = &topic.ByReader[i]
+// groups returns the selected groups that must or may read a topic, or that seem dead.
+func (m *maker) groups() []Group {
+	all, readers := []Group{}, query.ReadersByGroup(m.Last())
+	add := func(name string, rows []view.TopicRow) {
+		isSelected := slices.ContainsFunc(rows, func(r view.TopicRow) bool { return m.choice.HasReader(name, r.Topic) }) ||
+			slices.ContainsFunc(readers[name], func(r capacity.Reader) bool { return m.choice.HasReader(name, r.Topic) })
+		if isSelected {
+			all = m.appendGroup(all, name, rows, readers[name])
 		}
+		delete(readers, name)
 	}
-	inUse, dead = []Group{}, []DeadGroup{}
 	for rows := range m.RowsByGroup {
-		isSelected := func(r view.TopicRow) bool { return m.choice.HasReader(r.Group, r.Topic) }
-		if !slices.ContainsFunc(rows, isSelected) {
-			continue
-		}
-		if g, seemsDead := m.deadGroup(rows, fits); seemsDead {
-			dead = append(dead, g)
-			continue
-		}
-		rows = slices.DeleteFunc(rows, func(r view.TopicRow) bool { return !isSelected(r) || !r.IsExpected() })
-		if len(rows) > 0 {
-			inUse = append(inUse, m.group(rows, fits))
-		}
+		add(rows[0].Group, rows)
 	}
-	slices.SortStableFunc(inUse, func(a, b Group) int {
+	for _, name := range slices.Sorted(maps.Keys(readers)) { // These are only remembered.
+		add(name, nil)
+	}
+	slices.SortStableFunc(all, func(a, b Group) int {
 		return cmp.Or(cmp.Compare(b.backlog(), a.backlog()), cmp.Compare(a.survives, b.survives))
 	})
-	slices.SortStableFunc(dead, func(a, b DeadGroup) int { return cmp.Compare(a.IdleSince.Or(0), b.IdleSince.Or(0)) })
-	return inUse, dead
+	return all
 }
 
-func (m *maker) group(rows []view.TopicRow, fits map[model.ReaderKey]*capacity.ReaderFit) Group {
-	g := Group{Group: view.LabelValue(rows[0].Group), survives: model.UnlimitedAge}
-	var lag verdict.Lag
+// appendGroup sums up the topics of a group. One that need not read any is left out, unless it seems dead.
+func (m *maker) appendGroup(all []Group, name string, rows []view.TopicRow, readers []capacity.Reader) []Group {
+	g, survives := Group{Group: view.LabelValue(name)}, capacity.Unlimited()
+	g.IdleSince.Maybe = m.deadSince(name, rows, readers)
 	for _, r := range rows {
-		lag.Add(verdict.LagOf(r.Verdict))
 		if since, isBehind := verdict.BehindSince(r.Verdict, m.Pair, m.at, m.Interval).Get(); isBehind {
 			g.BehindSince = when(min(since, g.BehindSince.Or(since)))
 		}
-		fit := cmp.Or(fits[r.Key()], &capacity.ReaderFit{})
-		if largest, at := fit.Peak(); int64(largest) > g.LargestLagMs {
-			g.LargestLagMs, g.LargestLagAt = int64(largest), when(at)
-		}
-		g.isPartial = g.isPartial || !fit.Survives.IsKnown()
-		if survives := fit.Survives.Or(model.UnlimitedAge); survives < g.survives {
-			g.survives, g.LimitedBy, g.LimitedOn = survives, fit.LimitedBy, r.Topic
+		if r.From == r.To && r.IsExpected() {
+			survives.Doubt = "its offsets cannot be read, or it has none"
 		}
 	}
-	if age, isKnown := lag.BehindBy().Get(); isKnown {
-		g.LagMs.Maybe, g.keepsUp = model.Known(int64(age)), age <= threshold.NoisePolls*m.Interval && !lag.Partial
-		g.LagIsLowerBound = lag.Partial
-		if !lag.Partial {
-			g.LagMarginMs = int64(lag.Margin)
-		}
+	needed := slices.DeleteFunc(slices.Clone(readers), func(r capacity.Reader) bool { return r.Reason.Need() == unread.NeedNotRead })
+	if len(needed) > 0 || survives.Doubt != "" {
+		readers = needed
+	} else if !g.IdleSince.IsKnown() {
+		return all
 	}
-	g.SurvivesMs = answers.LimitedTime(model.MaybeOf(g.survives, !g.isPartial))
-	return g
+	for _, r := range readers {
+		if r.WhyItMayRead() != "" {
+			g.MayRead = append(g.MayRead, answers.NewMayRead(r))
+		}
+		if r.Survives.AtMost < survives.AtMost {
+			g.LimitedOn = r.Topic
+		}
+		if int64(r.LargestLag) > g.LargestLagMs {
+			g.LargestLagMs, g.LargestLagAt = int64(r.LargestLag), when(r.LargestLagAt)
+		}
+		survives = survives.Least(r.Survives)
+		g.Unread, g.RecordAgeMs = g.Unread+int64(r.Unread), max(g.RecordAgeMs, int64(r.RecordAge))
+	}
+	g.survives, g.isPartial, g.SurvivesMs = survives.AtMost, !survives.Time().IsKnown(), answers.LimitedTime(survives.Time())
+	g.LimitedBy, g.QuietOn, g.Unknown = survives.LimitedBy, survives.QuietOn, survives.Doubt
+	if len(readers) > 0 {
+		g.setLag(readers, threshold.NoisePolls*m.Interval)
+	}
+	return append(all, g)
 }
 
-// deadGroup judges a group by all its topics. One that never joins may be running on an idle topic, so it needs unread records.
-// A job seems dead only once its run is longIdle overdue.
-func (m *maker) deadGroup(rows []view.TopicRow, fits map[model.ReaderKey]*capacity.ReaderFit) (_ DeadGroup, seemsDead bool) {
-	idleSince, isEmpty := m.Report.IdleSince[rows[0].Group]
-	idle, isLong := m.idleFor(model.MaybeOf(idleSince, idleSince != 0), m.watched)
-	if !isEmpty || !isLong {
-		return DeadGroup{}, false
+// setLag takes the lag of the worst topic. One up to noise is that of a group which keeps up.
+func (g *Group) setLag(readers []capacity.Reader, noise model.Millis) {
+	longest := func(r capacity.Reader) model.Millis { return r.Lag.Age.Or(-1) + r.Lag.Margin }
+	worst := slices.MaxFunc(readers, func(a, b capacity.Reader) int { return cmp.Compare(longest(a), longest(b)) })
+	lag := worst.Lag
+	lag.Partial = slices.ContainsFunc(readers, func(r capacity.Reader) bool { return r.Lag.Partial })
+	age, isKnown := lag.BehindBy().Get()
+	if g.LagIsUpperBound = lag.IsUpperBound() && !lag.Partial; g.LagIsUpperBound {
+		age, isKnown = longest(worst), true
+	} else if !lag.Partial {
+		g.LagMarginMs = int64(lag.Margin)
 	}
-	g := DeadGroup{Group: view.LabelValue(rows[0].Group), IdleSince: when(m.at.Add(-idle))}
-	var neverJoins, hasRecords, isJob bool
-	for _, r := range rows {
-		if fit := fits[r.Key()]; fit != nil && fit.Period > 0 {
-			isJob = isJob || idle < fit.Period+longIdle
-		}
-		for i := r.From; i < r.To; i++ {
-			f := m.Pair(i)
-			g.Unread += int64(f.Lag().Or(0))
-			hasRecords = hasRecords || f.Lag().Or(0) > 0 && f.Status != forecast.StatusRemainder
-			neverJoins = neverJoins || f.Standing.NeverJoined
-			isJob = isJob || f.State == model.Known(forecast.Batch)
-		}
+	g.LagMs.Maybe, g.LagIsLowerBound = model.MaybeOf(int64(age), isKnown), isKnown && lag.Partial
+	g.keepsUp = isKnown && age <= noise && !lag.Partial
+	if isKnown && !g.keepsUp {
+		g.LagOn, g.FallsBehind = worst.Topic, lag.Trend == verdict.FallingBehind
 	}
-	return g, !isJob && (hasRecords || !neverJoins)
-}
-
-// idleFor returns the time since the last activity, or all the time watched if there was none.
-func (m *maker) idleFor(lastActive model.Maybe[model.Instant], watched model.Millis) (idle model.Millis, isLong bool) {
-	idle = m.at.Sub(lastActive.Or(m.at.Add(-watched)))
-	return idle, idle >= longIdle || idle >= watched && watched >= shortestWatch
 }

@@ -38,10 +38,8 @@ type Report struct {
 	Alerts []Alert `json:"alerts"`
 	// Incidents has the incidents of the period, and the losses without one. Those with missed records come first, and then the latest.
 	Incidents []Incident `json:"incidents"`
-	// Groups has the groups in use. Those that are behind come first, and then those that survive the shortest outage.
+	// Groups has a row for each group. Those that are behind come first, and then those that survive the shortest outage.
 	Groups []Group `json:"groups"`
-	// DeadGroups has the groups that seem dead, the longest idle first. That is a guess.
-	DeadGroups []DeadGroup `json:"dead_groups"`
 	// Topics has the topics whose retention does not fit, or that seem unused.
 	Topics []Topic `json:"topics"`
 	// Notes says in sentences how long the exporter has watched, and what the report may lack.
@@ -76,7 +74,7 @@ func New(v *view.View, only selector.Selector, period time.Duration) (*Report, e
 		return nil, engine.ErrNoPoll
 	}
 	m := maker{View: v, choice: only.In(v.Last()), at: v.Report.At, from: v.Report.At.Add(-model.MillisOf(period))}
-	m.plan = query.ReadersInOutage(v.Last(), query.Filter{Selector: only})
+	m.plan = query.FitTopics(v.Last(), m.at, query.Filter{Selector: only}, model.MillisOf(query.DefaultOutage))
 	m.watched = m.at.Sub(v.History.Since.Or(m.at))
 	for i := range m.plan.Topics {
 		m.watched = max(m.watched, m.plan.Topics[i].Watched)
@@ -85,7 +83,7 @@ func New(v *view.View, only selector.Selector, period time.Duration) (*Report, e
 		Cluster: v.ClusterName(), From: when(m.from), At: when(m.at), selector: only, address: v.Address,
 		Alerts: m.alerts(), Incidents: m.incidents(), Topics: m.topics(), Notes: m.notes(),
 	}
-	r.Groups, r.DeadGroups = m.groups()
+	r.Groups = m.groups()
 	if isEmpty := len(m.plan.Topics)+len(r.Alerts)+len(r.Incidents) == 0; isEmpty && !only.IsZero() {
 		return nil, ErrNothingSelected
 	}

@@ -58,15 +58,17 @@ func (r *Report) Summary() string {
 		}
 		return human.Count(n, noun)
 	}
-	return fmt.Sprintf("From %s to %s UTC: %s in use, %s with an open alert, and %s.", minute(r.From), minute(r.At),
+	return fmt.Sprintf("From %s to %s UTC: %s, %s with an open alert, and %s.", minute(r.From), minute(r.At),
 		count(len(r.Groups), "group"), count(len(r.Alerts), "group"), count(len(r.Incidents), "incident"))
 }
 
 // Sections leaves out the empty ones.
 func (r *Report) Sections() []Section {
-	dead := section("dead", "Groups that seem dead", r.DeadGroups, maxOthers, r.deadLine)
-	dead.Remark = strings.TrimSpace(dead.Remark + " This is a guess, so ask before you retire a group.")
-	dead.Path = "docs/guide/on-call.md#retire-a-group"
+	groups := section("groups", "Groups", r.Groups, maxGroups, Group.line)
+	if slices.ContainsFunc(r.Groups, func(g Group) bool { return g.IdleSince.IsKnown() }) {
+		groups.Remark = strings.TrimSpace(groups.Remark + " That a group is dead is a guess, so ask before you retire it.")
+		groups.Path = "docs/guide/on-call.md#retire-a-group"
+	}
 	topics := section("topics", "Topics", r.Topics, maxOthers, Topic.line)
 	if slices.ContainsFunc(r.Topics, func(t Topic) bool { return t.Fit.Fit == capacity.CanShorten.String() }) {
 		topics.Remark = strings.TrimSpace(topics.Remark + " " + answers.ShorteningWarning)
@@ -74,8 +76,7 @@ func (r *Report) Sections() []Section {
 	return slices.DeleteFunc([]Section{
 		section("alerts", "Open alerts", r.Alerts, maxOthers, r.alertLine),
 		section("incidents", "Incidents", r.Incidents, maxOthers, r.incidentLine),
-		section("groups", "Groups", r.Groups, maxGroups, Group.line),
-		dead, topics,
+		groups, topics,
 	}, func(s Section) bool { return len(s.Lines) == 0 })
 }
 
@@ -180,6 +181,9 @@ func (g Group) line() Line {
 	if g.LagIsLowerBound {
 		lag = "at least " + lag
 	}
+	if g.LagIsUpperBound {
+		lag = "up to " + lag
+	}
 	if g.LagMarginMs > 0 {
 		lag += " ± " + duration(g.LagMarginMs)
 	}
@@ -191,6 +195,11 @@ func (g Group) line() Line {
 		now = "has an unknown lag."
 	case g.BehindSince.IsKnown():
 		now = "is " + lag + " behind, and has lagged since " + minute(g.BehindSince) + "."
+	case g.LagIsUpperBound:
+		now = "is " + lag + " behind, with " + human.Count(g.Unread, "unread record") + "."
+	}
+	if g.RecordAgeMs > 0 {
+		now += " By their timestamps, its records are " + duration(g.RecordAgeMs) + " old."
 	}
 	if wasLarger := g.LargestLagMs > g.LagMs.Or(0) && duration(g.LargestLagMs) != duration(g.LagMs.Or(0)); wasLarger {
 		now += " Its largest lag was " + duration(g.LargestLagMs) + ", at " + minute(g.LargestLagAt) + "."
@@ -208,16 +217,21 @@ func (g Group) line() Line {
 	case g.LimitedBy == "":
 		outage = sentence.Words("No limit is known to end an outage.")
 	}
-	return Line{Group: g.Group, Text: sentence.Join(" ", sentence.Words(now), outage)}
+	return Line{Group: g.Group, Text: sentence.Join(" ", append([]sentence.Text{sentence.Words(now), outage}, g.remarks()...)...)}
 }
 
-func (r *Report) deadLine(g DeadGroup) Line {
-	unread := "no unread record"
-	if g.Unread > 0 {
-		unread = human.Count(g.Unread, "unread record")
+// remarks returns the sentences that follow a group's figures.
+func (g Group) remarks() (all []sentence.Text) {
+	if g.QuietOn != "" {
+		all = append(all, sentence.Format("That is on %s, because "+capacity.QuietRemedy+".", sentence.Name(g.QuietOn)))
 	}
-	idle := duration(r.At.Or(0).Sub(g.IdleSince.Or(0)))
-	return Line{Group: g.Group, Text: sentence.Words("has shown no member and no progress for " + idle + ", and has " + unread + ".")}
+	for _, may := range g.MayRead[:min(len(g.MayRead), maxOthers)] {
+		all = append(all, sentence.Format("It only may read %s, because "+may.Reason+".", sentence.Name(may.Topic)))
+	}
+	if g.IdleSince.IsKnown() {
+		all = append(all, sentence.Words("It seems dead, because it has shown no member and no progress since "+minute(g.IdleSince)+"."))
+	}
+	return all
 }
 
 func (t Topic) line() Line {
@@ -225,7 +239,7 @@ func (t Topic) line() Line {
 	var fit, unread, idle string
 	switch t.Fit.Fit {
 	case capacity.TooShort.String():
-		fit = "is too short for an outage of " + duration(model.MillisOf(query.DefaultOutage)) + " (" + cells.Needs + ", " + cells.DiskChange + ")"
+		fit = "is too short for an outage of " + duration(model.MillisOf(query.DefaultOutage)) + " (" + clauses(cells.Needs, cells.DiskChange, t.Fit.Reason) + ")"
 	case capacity.CanShorten.String():
 		fit = "could be shorter (" + cells.Needs + ", " + cells.DiskChange + ")"
 	}

@@ -5,14 +5,18 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/advice/capacity"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/answers"
 )
+
+// shortestWatch is the time after which a topic seems unused if no poll has seen a record arrive.
+const shortestWatch = model.Millis(15 * 60_000)
 
 // Topic is a topic that is too short, could be shorter, has no reader or gets no records.
 type Topic struct {
 	// Fit compares its retention with what its readers need for an outage of three days.
 	Fit answers.TopicFit `json:"fit"`
-	// HasNoReader is true if no group is known to read it.
+	// HasNoReader is true if no group must or may read it. It is absent if the exporter cannot see every group.
 	HasNoReader bool `json:"no_reader,omitempty"`
 	// IdleMs is for how long it has got no record. It is absent unless that is three days, or all the time watched.
 	IdleMs int64 `json:"idle_ms,omitempty"`
@@ -23,8 +27,9 @@ func (m *maker) topics() []Topic {
 	all := []Topic{}
 	for i := range m.plan.Topics {
 		fit := &m.plan.Topics[i]
-		t := Topic{HasNoReader: len(fit.Readers) == 0}
-		if idle, isLong := m.idleFor(fit.LastWritten, fit.Watched); isLong {
+		t := Topic{HasNoReader: len(fit.Readers)+len(fit.MayRead) == 0 && !m.plan.MayLackReaders}
+		idle := m.at.Sub(fit.LastWritten.Or(m.at.Add(-fit.Watched)))
+		if idle >= longIdle || idle >= fit.Watched && fit.Watched >= shortestWatch {
 			t.IdleMs = int64(idle)
 		}
 		if fit.Fit == capacity.TooShort || fit.Fit == capacity.CanShorten || t.HasNoReader || t.IdleMs > 0 {

@@ -67,6 +67,24 @@ func (r Requirements) RememberedOn(s *model.Snapshot, report *forecast.Report, t
 	return groups
 }
 
+// RememberedReaders returns, by topic, the groups whose offsets are gone and that still count as its readers, or may return for
+// unread records. A group may be listed twice.
+func (r Requirements) RememberedReaders(s *model.Snapshot, report *forecast.Report) map[string][]string {
+	byTopic := map[string][]string{}
+	for key := range report.ExpiredAndLeft {
+		byTopic[key.Topic] = append(byTopic[key.Topic], key.Group)
+	}
+	for _, g := range report.Remembered.Groups {
+		for _, t := range g.Topics {
+			mayReturn := r.readsRemembered(s, g.Name, &t) || !t.KeptUp && t.Unread(s) > 0
+			if mayReturn && s.WatchesGroup(g.Name) {
+				byTopic[t.Name] = append(byTopic[t.Name], g.Name)
+			}
+		}
+	}
+	return byTopic
+}
+
 // IsRemembered reports whether the plan of a group has remembered offsets.
 func IsRemembered(s *model.Snapshot, report *forecast.Report, group string) bool {
 	return report.Remembered.Group(group) != nil && s.WatchesGroup(group)

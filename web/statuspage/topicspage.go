@@ -73,7 +73,7 @@ func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
 	for _, t := range shown {
 		row := fitRow{
 			FitCells: t.Cells(), Name: topicName(t.Topic), URL: listURL(byName("", t.Topic)), Level: cmp.Or(fitLevels[t.Fit], "level-none"),
-			TrialURL: "whatif?topic=" + url.QueryEscape(t.Topic), Readers: human.List(t.Readers, readersShown), Reason: t.Reason, LastWritten: "unknown",
+			TrialURL: "whatif?topic=" + url.QueryEscape(t.Topic), Readers: readersOf(t), Reason: t.Reason, LastWritten: "unknown",
 		}
 		if len(t.Readers) != 1 || t.Readers[0] != t.LargestLagBy {
 			row.LagBy = t.LargestLagBy
@@ -99,6 +99,15 @@ func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
 	}
 	page.SizeAge = s.sizeAge(sizesAt)
 	p.render(w, req, s.Login(), http.StatusOK, "topics.html", page)
+}
+
+// readersOf names the groups that must read a topic, and then those that only may.
+func readersOf(t answers.TopicFit) string {
+	names := slices.Clone(t.Readers)
+	for _, may := range t.MayRead {
+		names = append(names, may.Group+" (may read)")
+	}
+	return human.List(names, readersShown)
 }
 
 func isKeptForAReason(t answers.TopicFit) bool {

@@ -158,7 +158,7 @@ func (s *Story) contradictsPlan(fit answers.TopicFit) string {
 			return fmt.Sprintf("whatif says that %s loses by %s under the present limits", loss.Group, loss.Cause)
 		}
 	}
-	if survives := fit.SurvivesMs.Or(-1); fit.Fit == capacity.TooShort.String() && (survives < 0 || survives >= int64(judges.LongWeekend)) {
+	if survives := fit.SurvivesMs.Or(0); fit.Fit == capacity.TooShort.String() && (survives < 0 || survives >= int64(judges.LongWeekend)) {
 		return "says that it survives the outage"
 	}
 	// The finding says that a lag takes over half of the retention, so an outage of the other half cannot be survived.

@@ -142,7 +142,7 @@ func (f *teamFacts) checkDead(s *player.Story, r *report.Report) error {
 	if c == nil {
 		return nil
 	}
-	isListed := slices.ContainsFunc(r.DeadGroups, func(g report.DeadGroup) bool { return g.Group == f.name })
+	isListed := slices.ContainsFunc(r.Groups, func(g report.Group) bool { return g.Group == f.name && g.IdleSince.IsKnown() })
 	idle := s.Elapsed() - f.lastReadAt
 	unread, _ := c.Unread()
 	isInKafka := len(s.FetchOffsets(f.name, "orders")) > 0
