@@ -62,6 +62,11 @@ func (h History) Update(s *model.Snapshot, report *forecast.Report, poll model.M
 		if elapsed := now.Sub(t.At); elapsed > 0 && elapsed <= gapPolls*poll && !mayMissGroups {
 			t.Watched += elapsed
 		}
+		if clockWasSetBack := now < t.At; clockWasSetBack {
+			for i := range t.Readers {
+				t.Readers[i].forgetAfter(now)
+			}
+		}
 		t.At, t.listsAll = now, !mayMissGroups && allAreReadable
 		t.Traffic.add(s, report, listed)
 	}

@@ -84,6 +84,7 @@ type Recorder struct {
 	histories []History // These are the published copies, or nil if groups has changed since.
 	// watchedAt is when a poll last read offsets, and droppedAt when a history was last dropped for lack of room.
 	watchedAt, droppedAt model.Instant
+	updatedAt            model.Instant // This is the time of the last Update.
 	// gaps has the latest entries of the kinds Began and Gap.
 	gaps []Entry
 	// isRestored is set from Restore until the next Update.
@@ -97,6 +98,7 @@ type Recorder struct {
 func (r *Recorder) Update(p *Poll) Record {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.followClock(p.Now)
 	r.noteGap(p)
 	ended := r.updateFiring(p)
 	hasAdmitted := r.admit(p.Now)
