@@ -94,7 +94,7 @@ func (d *diagnosis) causeOf(c *condition) Cause {
 	case d.hasJustResumed(f):
 		// Behind means that the group lags at a rate that is not known yet, and Slow that the rate is known.
 		return Behind
-	case status == forecast.StatusStopped, pairState == forecast.Stalled, d.pagesForOverdueCommit(c):
+	case status == forecast.StatusStopped, pairState == forecast.Stalled, d.pagesForOverdueCommit(c), c.isOverdue:
 		return Stalled
 	case pairState == forecast.Rebalancing:
 		return Rebalancing

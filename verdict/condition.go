@@ -23,6 +23,8 @@ type condition struct {
 	byAge bool
 	// assumesStop is set if deadline holds only if the group reads no more, although its rate may be known.
 	assumesStop bool
+	// isOverdue is set once the alerts are decided, if the group counts as stopped because its first commit is overdue.
+	isOverdue bool
 
 	// doubts are the guesses that the risk needs no page, and hasOpenPage is set if it continues a page for which there is no
 	// new fact. The pager weighs both.

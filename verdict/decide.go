@@ -78,6 +78,9 @@ func (v *Verdict) summarize(r *risks) {
 	}
 	v.AtMost = r.mayLoseSooner()
 	isRetention := func(c condition) bool { return c.risk == Retention }
+	if len(v.Alerts) == 0 {
+		r.markOverdue()
+	}
 	shown, found := v.alertToShow(r)
 	switch {
 	case found:
@@ -105,6 +108,17 @@ func (v *Verdict) summarize(r *risks) {
 	}
 }
 
+// markOverdue gives a group whose first commit is overdue the time left that it will have once it counts as stalled.
+func (r *risks) markOverdue() {
+	for i := range r.conditions {
+		c := &r.conditions[i]
+		c.isOverdue = c.id.name == LossPredicted && c.pair.MayBeReading() && c.pair.CommitIsOverdue(r.now)
+		if c.isOverdue && c.risk == Retention {
+			*c = c.at(c.pair.LossIfStopped(r.now))
+		}
+	}
+}
+
 // alertToShow returns the alert whose risk, deadline and decision the verdict shows. As a rule, that is its first alert. If
 // there is none, or it only reports a large lag (HalfUsed) or a missing forecast, a predicted loss is more informative,
 // even one that is too far off to alert. The result then describes that loss, and has no severity.
@@ -121,7 +135,7 @@ func (v *Verdict) alertToShow(r *risks) (shown Alert, found bool) {
 	distantLoss := r.earliestCondition(func(c *condition) bool {
 		predictsLoss := c.id.name == LossPredicted || c.id.name == NotConsumed
 		// A secondary condition loses no unread record, and the deadline of a group that may be reading is only an assumption.
-		return predictsLoss && !c.secondary && !c.pair.MayBeReading() && !r.hidesMissingForecast(c)
+		return predictsLoss && !c.secondary && (c.isOverdue || !c.pair.MayBeReading()) && !r.hidesMissingForecast(c)
 	})
 	if distantLoss != nil {
 		return describe(r, distantLoss, state{}), true

@@ -65,7 +65,7 @@ func (l *Loss) code(c *rows.Coder) {
 }
 
 func (e *Expiry) code(c *rows.Coder) {
-	c.Flags(&e.Undated)
+	c.Flags(&e.Undated, &e.ByConsumer)
 	c.Instants(&e.At, &e.Estimate, &e.CommittedAfter)
 }
 

@@ -283,6 +283,7 @@ func (fc *forecaster) addTopicFields(e *readers.Entry, f *Pair) {
 	if e.HasOffset() || e.CanExpire() && f.Position.FirstUnread.IsKnown() {
 		f.Expiry.At = model.MaybeOf(e.Expiry.At, e.Expiry.Known)
 		f.Expiry.Estimate = model.MaybeOf(e.Expiry.At, e.Expiry.Estimated)
+		f.Expiry.ByConsumer = e.Expiry.Estimated && e.Pair.LastCommit().HasEpoch()
 		f.Position.Renewed, f.Expiry.Undated = e.Expiry.Renewed, e.Expiry.Undated
 		f.Position.DeletionLooksLikeExpiry = e.DeletionLooksLikeExpiry
 	}

@@ -195,6 +195,8 @@ type Expiry struct {
 	Estimate model.Maybe[model.Instant]
 	// Undated is set if the group has stopped, and neither time can be found. The offset may then expire at any time.
 	Undated bool
+	// ByConsumer is set if the commit has a leader epoch, which a tool does not send.
+	ByConsumer bool
 	// CommittedAfter is a lower bound on the time of the last commit. It is known only while members keep an offset that will
 	// expire by that time once they have left, as under KIP-848.
 	CommittedAfter model.Maybe[model.Instant]

@@ -17,6 +17,8 @@ type Plan struct {
 	HasMembers bool
 	// IsMoving is set if the group has no members, but runs: its offsets advance, and no consumer seems to have stopped.
 	IsMoving bool
+	// HasStopped is set if a consumer seems to have stopped.
+	HasStopped bool
 	// KeepsUp is set if the group keeps up, or has nothing to read, on every partition of the plan.
 	KeepsUp bool
 	// NeverJoined is set if the group only stores commits, as with assign(). A consumer that still runs then ignores new offsets,

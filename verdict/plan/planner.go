@@ -155,7 +155,7 @@ func (p *Planner) withOffsets(s *survey, name string, readers []Reader) Plan {
 	group := p.snapshot.Groups[name]
 	plan := Plan{Group: name, Kind: group.Kind, At: p.now, HasMembers: group.HasMembers(), NeverJoined: s.neverJoined, ByHand: s.byHand}
 	plan.Offsets, plan.OtherOffsets, plan.KeepsUp = s.offsets, s.others, !s.isBehind
-	plan.IsMoving = s.kinds.IsMoving && !plan.HasMembers
+	plan.IsMoving, plan.HasStopped = s.kinds.IsMoving && !plan.HasMembers, s.hasStopped
 	if !s.commits && !s.setsFirstOffset {
 		plan.Offsets, plan.OtherOffsets = nil, append(s.offsets, s.others...)
 	}

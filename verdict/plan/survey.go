@@ -260,7 +260,7 @@ func (p *Planner) addLossTimes(t *topicSurvey, f unread.Resumption, o PlannedOff
 	if f.Position.IsCommitted() && canReset(f.Pair) {
 		expiry := f.Expiry.At
 		// The estimate goes by the record before the offset. A tool's commit makes it late, unless that postpones the expiry too.
-		if expireOneByOne(p.snapshot.Groups[f.Key.Group]) {
+		if f.Expiry.ByConsumer || expireOneByOne(p.snapshot.Groups[f.Key.Group]) {
 			expiry = expiryOf(f.Pair)
 		}
 		t.expiry = earlierOrUnknown(t.expiry, expiry)

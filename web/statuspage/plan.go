@@ -82,7 +82,8 @@ func (s scene) planOf(group string, summary line) *planText {
 			Kind: step.Kind, Note: step.Note, Link: step.Link, Block: commandBlock{"step-" + id, step.Commands}, Change: patchesOf(id, step.Strimzi),
 		})
 	}
-	needsNoStart := groupPlan.HasMembers || groupPlan.IsMoving || groupPlan.KeepsUp && len(groupPlan.Causes) == 0
+	mayBeRunning := groupPlan.KeepsUp || groupPlan.NeverJoined && !groupPlan.HasStopped
+	needsNoStart := groupPlan.HasMembers || groupPlan.IsMoving || mayBeRunning && len(groupPlan.Causes) == 0
 	needsNothing := len(text.Steps) == 1 && needsNoStart && answer == plan.StartSafe
 	if needsNothing {
 		return nil
