@@ -121,10 +121,21 @@ func (l changedLog) laterLoss(r forecast.GroupOnLog) (Loss, bool) {
 		loss := l.lossThrough(r, i, CauseLaterCheck)
 		unread := loss.Records()
 		loss.From, loss.At = model.Offset(reached), model.Known(due)
+		loss.ByAge = l.byAge(r, due)
 		loss.Bytes = model.Bytes(float64(loss.Bytes) * float64(loss.Records()) / float64(unread))
 		return loss, true
 	}
 	return Loss{}, false
+}
+
+// byAge returns when a group has an unread record as old as the proposed retention.ms, if that is before an estimated deletion.
+// The status page goes by that time too.
+func (l changedLog) byAge(r forecast.GroupOnLog, estimate model.Instant) model.Maybe[model.Instant] {
+	age, timed := l.proposed.TimeLimit()
+	lag, isDated := r.Lag.Get()
+	at := max(l.NextCheck, l.now.Add(age-lag))
+	staysAsOld := lag >= age || r.Rate.Or(0) == 0
+	return model.MaybeOf(at, timed && isDated && staysAsOld && !r.SegmentsKnown && at < estimate)
 }
 
 // lossThrough returns the unread records up to the end of segment i.

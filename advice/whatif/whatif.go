@@ -133,6 +133,7 @@ type Loss struct {
 	Reason       unread.Reason // Reason is unread.InUse unless the group only may read the records.
 	Cause        LossCause
 	At           model.Maybe[model.Instant] // time of the deletion; unknown for compaction
+	ByAge        model.Maybe[model.Instant] // known if the records are too old before At, which then is only an estimate
 	BytesUnknown bool
 }
 

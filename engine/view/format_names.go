@@ -20,6 +20,14 @@ func LabelValue(name string) string {
 	return strings.ToValidUTF8(name, string(utf8.RuneError)) + "#" + hex.EncodeToString(sum[:8])
 }
 
+// AsLabelValue is LabelValue for a name that may be a label value already, and must not get a second hash.
+func AsLabelValue(name string) string {
+	if utf8.ValidString(name) {
+		return name
+	}
+	return LabelValue(name)
+}
+
 const maxNames = 10
 
 // NameList is a truncated list of names.

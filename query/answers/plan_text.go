@@ -129,13 +129,31 @@ func (p Plan) rateNotes() (lines []string) {
 	return lines
 }
 
-// BeforeAndAfter says in sentences what the topics take now, and will need without and with a change.
-func (p Plan) BeforeAndAfter(unchanged Plan) string {
-	now := totalOf(p.Topics, func(t TopicNeed) total { return t.Now.total() })
-	now.incomplete = now.incomplete || len(p.Topics) == 0
-	before := unchanged.needed()
-	sentences := append([]string{"Disk space now: " + now.bytes() + ", and " + before.bytes() + " once the present limits are reached.", p.verdict()}, p.rateNotes()...)
-	return strings.Join(sentences, " ")
+// DiskSpace describes the plan for one topic, for a page.
+type DiskSpace struct {
+	Now, Needed string
+	ReadAt      When // ReadAt is when Now was read.
+	Remarks     []string
+}
+
+// DiskSpace returns the figures of a plan for one topic.
+func (p Plan) DiskSpace() DiskSpace {
+	space := DiskSpace{Now: "unknown", Needed: p.needed().bytes(), Remarks: append([]string{p.volumeVerdict() + "."}, p.rateNotes()...)}
+	if len(p.Topics) == 0 {
+		return space
+	}
+	t := p.Topics[0]
+	space.Now, space.ReadAt = t.Now.bytes(), t.ReadAt
+	var growth float64
+	for _, n := range t.Partitions {
+		if n.Rule == none {
+			growth += n.Rate * float64(n.Replicas)
+		}
+	}
+	if growth > 0 {
+		space.Needed = "grows without limit, by " + human.Bytes(growth*24*3600) + " a day"
+	}
+	return space
 }
 
 // growsWithoutLimit distinguishes a growth that has no end from one that is unknown.
@@ -188,6 +206,10 @@ func (p Plan) needed() total {
 
 // verdict returns the summary line.
 func (p Plan) verdict() string {
+	return fmt.Sprintf("%s. Disk needed for %s, with all replicas: %s.", p.volumeVerdict(), human.Count(len(p.Topics), "topic"), p.needed().bytes())
+}
+
+func (p Plan) volumeVerdict() string {
 	text := "Cannot tell whether a volume fills up"
 	switch p.Exit {
 	case ExitRisk:
@@ -198,5 +220,5 @@ func (p Plan) verdict() string {
 	if p.WithinSeconds > 0 {
 		text += " within " + human.Duration(model.Millis(p.WithinSeconds*1000))
 	}
-	return fmt.Sprintf("%s. Disk needed for %s, with all replicas: %s.", text, human.Count(len(p.Topics), "topic"), p.needed().bytes())
+	return text
 }

@@ -23,12 +23,20 @@ const maxNames = 3
 // useDetail follows a summary that leaves something out.
 const useDetail = "Use --detail to list everything."
 
+// Block is a line or a table of an answer, for a page. Its text is not escaped.
+type Block struct {
+	Label, Text string
+	Head        []string
+	Rows        [][]string
+}
+
 // printer writes lines and tables. It escapes all text, because names occur in messages too.
 type printer struct {
 	out          *bufio.Writer // keeps the first error until Flush
 	started, gap bool
 	brief        bool            // it leaves out the Strimzi patches
 	patches      map[string]bool // the Strimzi patches written so far
+	blocks       *[]Block        // if set, it gets the lines and tables instead
 }
 
 func newPrinter(w io.Writer) *printer {
@@ -46,13 +54,17 @@ func (p *printer) begin() {
 }
 
 func (p *printer) linef(format string, args ...any) {
-	p.begin()
-	fmt.Fprintln(p.out, human.Escape(fmt.Sprintf(format, args...)))
+	p.lines("", []string{fmt.Sprintf(format, args...)})
 }
 
 func (p *printer) lines(prefix string, lines []string) {
 	for _, line := range lines {
-		p.linef("%s%s", prefix, line)
+		if p.blocks != nil {
+			*p.blocks = append(*p.blocks, Block{Label: strings.TrimSpace(prefix), Text: line})
+			continue
+		}
+		p.begin()
+		fmt.Fprintln(p.out, human.Escape(prefix+line))
 	}
 }
 
@@ -77,6 +89,10 @@ func (p *printer) strimzi(commands ...topicconfig.Command) {
 // table writes rows in aligned columns, or nothing if there are none.
 func (p *printer) table(head []string, rows [][]string) {
 	if len(rows) == 0 {
+		return
+	}
+	if p.blocks != nil {
+		*p.blocks = append(*p.blocks, Block{Head: head, Rows: rows})
 		return
 	}
 	p.begin()

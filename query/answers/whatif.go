@@ -143,6 +143,8 @@ type Loss struct {
 	Cause string `json:"cause"`
 	// At is the time of the deletion, or null for compaction.
 	At When `json:"at"`
+	// ByAge is when an unread record is as old as the new retention.ms, if `at` is a later estimate. Go by this time.
+	ByAge When `json:"by_age,omitzero"`
 	// BytesUnknown is true if `bytes` is 0 for lack of a size.
 	BytesUnknown bool `json:"bytes_unknown,omitempty"`
 }
@@ -290,7 +292,7 @@ func lossOf(l whatif.Loss) Loss {
 	return Loss{
 		Group: l.Group, Status: statusOfLoss[l.Reason], Partition: l.Key.Partition, From: int64(l.From), To: int64(l.To),
 		Records: int64(l.Records()), Unread: int64(l.Unread), Bytes: int64(l.Bytes), UpTo: When{l.UpTo},
-		Cause: l.Cause.String(), At: When{l.At}, BytesUnknown: l.BytesUnknown,
+		Cause: l.Cause.String(), At: When{l.At}, ByAge: When{l.ByAge}, BytesUnknown: l.BytesUnknown,
 	}
 }
 

@@ -21,6 +21,17 @@ import (
 // ordered by their first loss. Of many topics with the same kind of outcome, it describes only the first.
 func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 	p := newPrinter(w)
+	a.summarize(p, now)
+	return p.finish(a.Verdict())
+}
+
+// Blocks returns the parts of Summary that come before the verdict.
+func (a WhatIf) Blocks(now model.Instant) (blocks []Block) {
+	a.summarize(&printer{blocks: &blocks}, now)
+	return blocks
+}
+
+func (a WhatIf) summarize(p *printer, now model.Instant) {
 	existing, newTopics := a.splitNew()
 	byFirstLoss := sortedBy(existing, func(a, b Outcome) int { return cmp.Compare(a.firstLoss(), b.firstLoss()) })
 	for _, alike := range human.Fold(byFirstLoss, Outcome.kind) {
@@ -44,7 +55,7 @@ func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 		o.writeSurvival(p)
 		var deadlines []string
 		for _, losses := range lossesByGroup(o.Pending) {
-			deadlines = append(deadlines, human.Name(losses[0].Group)+" within "+losses[0].At.timeLeft(now))
+			deadlines = append(deadlines, human.Name(losses[0].Group)+" within "+losses[0].deadline().timeLeft(now))
 		}
 		if len(deadlines) > 0 {
 			p.linef("Must keep reading: %s", human.List(deadlines, maxNames))
@@ -59,7 +70,6 @@ func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 		}
 	}
 	a.writeOthers(p, human.List(newTopics, maxNames))
-	return p.finish(a.Verdict())
 }
 
 func (o Outcome) writeSurvival(p *printer) {
@@ -257,7 +267,7 @@ func (o Outcome) writePartitions(p *printer) {
 // lossesByGroup returns each group's losses, the soonest and then the largest first.
 func lossesByGroup(losses []Loss) [][]Loss {
 	return groupBy(sortedBy(losses, func(a, b Loss) int {
-		return cmp.Or(cmp.Compare(a.At.sortKey(), b.At.sortKey()), cmp.Compare(b.Records, a.Records))
+		return cmp.Or(cmp.Compare(a.deadline().sortKey(), b.deadline().sortKey()), cmp.Compare(b.Records, a.Records))
 	}), func(l Loss) string { return l.Group })
 }
 
@@ -273,7 +283,7 @@ func lossRow(losses []Loss, now model.Instant) []string {
 	if len(losses) == 1 {
 		where = fmt.Sprintf("partition %d, offsets %s", first.Partition, first.offsets())
 	}
-	return []string{first.who(), first.when(first.At.timeLeft(now)), recordsText(losses...), size.bytes(), where}
+	return []string{first.who(), first.when(first.deadline().timeLeft(now)), recordsText(losses...), size.bytes(), where}
 }
 
 // recordsText counts the records of some losses of one group. Only the unread ones are counted exactly.
@@ -300,6 +310,8 @@ func (l Loss) offsets() string {
 }
 
 const atUsualLag = "at its usual lag"
+
+func (l Loss) deadline() When { return cmp.Or(l.ByAge, l.At) }
 
 func (l Loss) isByHabit() bool { return l.Cause == whatif.CauseHabit.String() }
 

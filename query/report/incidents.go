@@ -95,9 +95,7 @@ func (m *maker) incidents() []Incident {
 			continue
 		}
 		noteOpenLoss(byGroup[loss.Group], loss)
-		if loss.Updated >= m.from {
-			byGroup[loss.Group] = withLoss(byGroup[loss.Group], loss)
-		}
+		byGroup[loss.Group] = m.withLoss(byGroup[loss.Group], loss)
 	}
 	all := []Incident{}
 	for _, group := range slices.Sorted(maps.Keys(byGroup)) {
@@ -148,12 +146,21 @@ func noteOpenLoss(all []Incident, loss *losses.Record) {
 }
 
 // withLoss adds a loss to the incident in which it was detected, or else to the one entry for a group's losses without an alert.
-func withLoss(all []Incident, loss *losses.Record) []Incident {
+// An incident has all its losses, also those from before the period.
+func (m *maker) withLoss(all []Incident, loss *losses.Record) []Incident {
+	isInPeriod := loss.Updated >= m.from
+	detected := min(loss.At, m.at) // The clock may have been ahead.
 	i := slices.IndexFunc(all, func(in Incident) bool {
-		return in.Severity == "" || in.Began.Or(0) <= loss.Updated.Add(alertDelay) && loss.At <= in.Ended.Or(model.Forever)
+		if in.Severity == "" {
+			return isInPeriod
+		}
+		return in.Began.Or(0) <= loss.Updated.Add(alertDelay) && detected <= in.Ended.Or(model.Forever)
 	})
+	if i < 0 && !isInPeriod {
+		return all
+	}
 	if i < 0 {
-		i, all = len(all), append(all, Incident{Began: when(loss.At)})
+		i, all = len(all), append(all, Incident{Began: when(detected)})
 	}
 	in := &all[i]
 	in.losses = append(in.losses, loss)

@@ -19,15 +19,13 @@ import (
 	"kafka-retention-exporter/verdict/wording"
 )
 
-// A section has at most this many lines, so that the report on a team of ten groups fits on one screen.
-const (
-	maxGroups = 10
-	maxOthers = 5
-)
+// maxNames is how many values of a filter the title has, and how many topics the remarks on a group.
+const maxNames = 5
 
-// Section is a heading with a list. Remark follows the list, and is about the page of the manual at Path, if that is set.
+// Section is a heading with a table. Remark follows the table, and is about the page of the manual at Path, if that is set.
 type Section struct {
 	ID, Title    string
+	Columns      []string
 	Lines        []Line
 	Remark, Path string
 }
@@ -35,8 +33,14 @@ type Section struct {
 // Line is about a topic, or else about a group, whose ID may be empty.
 type Line struct {
 	Group, Topic string
-	Text         sentence.Text // Text follows the name.
+	// Cells follow the name. Each continues a sentence that begins with it, or is empty.
+	Cells []sentence.Text
+
+	isHealthy bool
 }
+
+// Name returns the name of the line's topic or group.
+func (l Line) Name() sentence.Text { return sentence.Name(cmp.Or(l.Topic, human.Name(l.Group))) }
 
 // Title says whom the report is for.
 func (r *Report) Title() sentence.Text {
@@ -44,7 +48,7 @@ func (r *Report) Title() sentence.Text {
 	for i, values := range []model.Selection{r.selector.Owners, r.selector.Groups, r.selector.Topics, r.selector.Searches} {
 		if len(values) > 0 {
 			label := [...]string{"owner", "group", "topic", "search"}[i]
-			title = sentence.Format("%s, "+label+" %s", title, sentence.Name(human.List(values, maxOthers)))
+			title = sentence.Format("%s, "+label+" %s", title, sentence.Name(human.List(values, maxNames)))
 		}
 	}
 	return title
@@ -64,51 +68,34 @@ func (r *Report) Summary() string {
 
 // Sections leaves out the empty ones.
 func (r *Report) Sections() []Section {
-	groups := section("groups", "Groups", r.Groups, maxGroups, Group.line)
+	groups := section("groups", "Groups", r.Groups, Group.line, "Group", "Now", "Outage", "Remarks")
 	if slices.ContainsFunc(r.Groups, func(g Group) bool { return g.IdleSince.IsKnown() }) {
-		groups.Remark = strings.TrimSpace(groups.Remark + " That a group is dead is a guess, so ask before you retire it.")
-		groups.Path = "docs/guide/on-call.md#retire-a-group"
+		groups.Remark, groups.Path = "That a group is dead is a guess, so ask before you retire it.", "docs/guide/on-call.md#retire-a-group"
 	}
-	topics := section("topics", "Topics", r.Topics, maxOthers, Topic.line)
+	topics := section("topics", "Topics", r.Topics, Topic.line, "Topic", "Finding", "Disk space")
 	if slices.ContainsFunc(r.Topics, func(t Topic) bool { return t.Fit.Fit == capacity.CanShorten.String() }) {
-		topics.Remark = strings.TrimSpace(topics.Remark + " " + answers.ShorteningWarning)
+		topics.Remark = answers.ShorteningWarning
 	}
 	return slices.DeleteFunc([]Section{
-		section("alerts", "Open alerts", r.Alerts, maxOthers, r.alertLine),
-		section("incidents", "Incidents", r.Incidents, maxOthers, r.incidentLine),
+		section("alerts", "Open alerts", r.Alerts, r.alertLine, "Group", "Alert", "Cause", "Records"),
+		section("incidents", "Incidents", r.Incidents, r.incidentLine, "Group", "Incident", "Cause", "Records"),
 		groups, topics,
 	}, func(s Section) bool { return len(s.Lines) == 0 })
 }
 
-func section[T any](id, title string, items []T, limit int, lineOf func(T) Line) Section {
-	s := Section{ID: id, Title: title}
-	for _, item := range items[:min(len(items), limit)] {
+func section[T any](id, title string, items []T, lineOf func(T) Line, columns ...string) Section {
+	s := Section{ID: id, Title: title, Columns: columns}
+	for _, item := range items {
 		s.Lines = append(s.Lines, lineOf(item))
-	}
-	if len(items) > limit {
-		s.Remark = "These are the first " + human.Int(limit) + " of " + human.Int(len(items)) + ". The JSON has all."
 	}
 	return s
 }
 
-// Markdown returns the report for a chat. Its URLs stand bare, because some chats have no syntax for links.
-func (r *Report) Markdown() string {
-	var out strings.Builder
-	fmt.Fprintf(&out, "## %s\n\n%s\n", r.Title().Markdown(), r.Summary())
-	for _, s := range r.Sections() {
-		fmt.Fprintf(&out, "\n### %s\n\n", s.Title)
-		for _, line := range s.Lines {
-			fmt.Fprintf(&out, "- %s %s\n", sentence.Name(cmp.Or(line.Topic, human.Name(line.Group))).Markdown(), line.Text.Markdown())
-		}
-		if s.Path != "" && r.address != "" {
-			s.Remark += " See " + r.address + "/" + s.Path
-		}
-		if s.Remark != "" {
-			fmt.Fprintf(&out, "\n%s\n", s.Remark)
-		}
+func cells(texts ...string) (all []sentence.Text) {
+	for _, text := range texts {
+		all = append(all, sentence.Words(text))
 	}
-	fmt.Fprintf(&out, "\n%s\n", strings.Join(r.Notes, " "))
-	return out.String()
+	return all
 }
 
 func minute(at answers.When) string {
@@ -128,24 +115,31 @@ func clauses(all ...string) string {
 	return strings.Join(slices.DeleteFunc(all, func(clause string) bool { return clause == "" }), ", ")
 }
 
-func causeClause(cause verdict.Cause) string {
-	if cause == "" {
-		return ""
-	}
-	return `with the cause "` + wording.Cause(cause) + `"`
-}
-
 func (r *Report) alertLine(a Alert) Line {
 	where := sentence.Name(cmp.Or(a.Topic, "its topics"))
 	if a.Topics > 1 {
 		where = sentence.Format("%s and "+human.Count(a.Topics-1, "other topic"), where)
 	}
+	line := Line{Group: a.Group, Cells: cells("", wording.CauseState(a.verdict.Cause), r.atStake(a))}
+	line.Cells[0] = sentence.Format(verbs[a.Severity]+" on %s", where)
+	return line
+}
+
+// atStake says what a group with an alert has lost, and how much time it has.
+func (r *Report) atStake(a Alert) string {
 	left := wording.TimeLeft(a.verdict, a.loss, r.At.Or(0))
-	if a.loss == "" && a.Deadline.Or(0) != model.Forever {
-		left = "time left if nothing changes: " + left
+	deadline := a.Deadline.Or(model.Forever)
+	switch {
+	case a.loss == verdict.CertainLoss:
+		return clauses("has lost records", left)
+	case a.loss == verdict.PossibleLoss:
+		return clauses("may have lost records", left)
+	case deadline == model.Forever:
+		return "has no known deadline"
+	case deadline.Sub(r.At.Or(0)) < 1000:
+		return "may lose records at any time"
 	}
-	facts := clauses(wording.Loss(a.loss), left, causeClause(a.verdict.Cause))
-	return Line{Group: a.Group, Text: sentence.Format("%s on %s with %s: %s.", sentence.Words(verbs[a.Severity]), where, sentence.Words(string(a.verdict.Alerts[0].Name)), sentence.Words(facts))}
+	return "has " + left + " left if nothing changes"
 }
 
 // These put a severity into words.
@@ -154,15 +148,19 @@ var (
 	nouns = map[alertconfig.Severity]string{alertconfig.Warning: "a warning", alertconfig.Critical: "a page"}
 )
 
+// pastTense is for the results of [wording.CauseState].
+var pastTense = strings.NewReplacer("has ", "had ", "is ", "was ", "lags", "lagged", "reads", "read", "seems", "seemed", "lacks", "lacked")
+
 func (r *Report) incidentLine(in Incident) Line {
-	missed := "It missed no record."
+	missed := "missed no record"
 	if in.totals.Topics > 0 {
-		missed = "It " + historytext.MissedText(in.totals) + "."
+		missed = historytext.MissedText(in.totals)
 	} else if in.hadOpenLoss {
-		missed = "The records that it may have missed count for an earlier incident."
+		missed = "may have missed records, which count for an earlier incident"
 	}
+	line := Line{Group: in.Group, Cells: cells("had a loss without an alert, first at "+minute(in.Began), pastTense.Replace(wording.CauseState(in.Cause)), missed)}
 	if in.Severity == "" {
-		return Line{Group: in.Group, Text: sentence.Words("had a loss without an alert, first at " + minute(in.Began) + ". " + missed)}
+		return line
 	}
 	lasted := duration(in.Ended.Or(r.At.Or(0)).Sub(in.Began.Or(0)))
 	if !in.Ended.IsKnown() {
@@ -172,8 +170,8 @@ func (r *Report) incidentLine(in Incident) Line {
 		lasted += ", with entries dropped"
 	}
 	what := sentence.Join(" on ", sentence.Words("had an incident with "+nouns[in.Severity]), historytext.TopicsText(in.topics))
-	facts := clauses("from "+minute(in.Began)+" for "+lasted, causeClause(in.Cause))
-	return Line{Group: in.Group, Text: sentence.Join(" ", what, sentence.Words(facts+". "+missed))}
+	line.Cells[0] = sentence.Format("%s from "+minute(in.Began)+" for "+lasted, what)
+	return line
 }
 
 func (g Group) line() Line {
@@ -181,67 +179,98 @@ func (g Group) line() Line {
 	if g.LagIsLowerBound {
 		lag = "at least " + lag
 	}
-	if g.LagIsUpperBound {
-		lag = "up to " + lag
-	}
 	if g.LagMarginMs > 0 {
 		lag += " ± " + duration(g.LagMarginMs)
 	}
-	now := "is " + lag + " behind."
+	if g.LagIsUpperBound {
+		lag = "up to " + lag
+	}
+	now := "is " + lag + " behind"
+	if g.FallsBehind {
+		now += " and falling further behind"
+	}
 	switch {
 	case g.keepsUp:
-		now = "keeps up."
+		now = "keeps up"
 	case !g.LagMs.IsKnown():
-		now = "has an unknown lag."
+		now = "has an unknown lag"
 	case g.BehindSince.IsKnown():
-		now = "is " + lag + " behind, and has lagged since " + minute(g.BehindSince) + "."
+		now += ", and has lagged since " + minute(g.BehindSince)
 	case g.LagIsUpperBound:
-		now = "is " + lag + " behind, with " + human.Count(g.Unread, "unread record") + "."
+		now += ", with " + human.Count(g.Unread, "unread record")
 	}
-	if g.RecordAgeMs > 0 {
-		now += " By their timestamps, its records are " + duration(g.RecordAgeMs) + " old."
-	}
-	if wasLarger := g.LargestLagMs > g.LagMs.Or(0) && duration(g.LargestLagMs) != duration(g.LagMs.Or(0)); wasLarger {
-		now += " Its largest lag was " + duration(g.LargestLagMs) + ", at " + minute(g.LargestLagAt) + "."
-	}
-	survives := duration(g.survives)
-	if g.isPartial {
-		survives = "at most " + survives
-	}
-	outage := sentence.Format("It may be down for %s, by %s on %s.", sentence.Words(survives), sentence.Words(g.LimitedBy), sentence.Name(g.LimitedOn))
-	switch {
-	case g.LimitedBy == capacity.ByOffsetsExpiry:
-		outage = sentence.Words("It may be down for " + survives + ", until its offsets expire.")
-	case g.LimitedBy == "" && g.isPartial:
-		outage = sentence.Words("How long it may be down is unknown.")
-	case g.LimitedBy == "":
-		outage = sentence.Words("No limit is known to end an outage.")
-	}
-	return Line{Group: g.Group, Text: sentence.Join(" ", append([]sentence.Text{sentence.Words(now), outage}, g.remarks()...)...)}
+	return Line{Group: g.Group, Cells: []sentence.Text{sentence.Words(now), g.outage(), g.remarks()}, isHealthy: g.keepsUp && !g.IdleSince.IsKnown()}
 }
 
-// remarks returns the sentences that follow a group's figures.
-func (g Group) remarks() (all []sentence.Text) {
-	if g.QuietOn != "" {
-		all = append(all, sentence.Format("That is on %s, because "+capacity.QuietRemedy+".", sentence.Name(g.QuietOn)))
+// remarks returns what follows a group's figures.
+func (g Group) remarks() sentence.Text {
+	var all []sentence.Text
+	if g.isPartial {
+		_, reason, _ := strings.CutLast(": "+g.Unknown, ": ") // The group's ID comes first, and is not escaped.
+		all = append(all, sentence.Words("may survive less than its limits allow, because "+reason))
 	}
-	for _, may := range g.MayRead[:min(len(g.MayRead), maxOthers)] {
-		all = append(all, sentence.Format("It only may read %s, because "+may.Reason+".", sentence.Name(may.Topic)))
+	if g.RecordAgeMs > 0 {
+		all = append(all, sentence.Words("reads records that are "+duration(g.RecordAgeMs)+" old by their timestamps"))
+	}
+	if wasLarger := g.LargestLagMs > g.LagMs.Or(0) && duration(g.LargestLagMs) != duration(g.LagMs.Or(0)); wasLarger {
+		all = append(all, sentence.Words("had its largest lag, "+duration(g.LargestLagMs)+", at "+minute(g.LargestLagAt)))
+	}
+	for _, may := range g.MayRead[:min(len(g.MayRead), maxNames)] {
+		all = append(all, sentence.Format("only may read %s, because "+may.Reason, sentence.Name(may.Topic)))
 	}
 	if g.IdleSince.IsKnown() {
-		all = append(all, sentence.Words("It seems dead, because it has shown no member and no progress since "+minute(g.IdleSince)+"."))
+		all = append(all, sentence.Words("seems dead, because it has shown no member and no progress since "+minute(g.IdleSince)))
 	}
-	return all
+	return sentence.Join(". It ", all...)
+}
+
+// outage says which outage the group survives, and what ends it.
+func (g Group) outage() sentence.Text {
+	survives := "survives an outage of " + outageLength(g.survives)
+	switch {
+	case g.LimitedBy == "" && g.isPartial:
+		return sentence.Words("survives an outage of unknown length")
+	case g.LimitedBy == "":
+		return sentence.Words("has no known limit to an outage")
+	case g.survives < 1000:
+		survives = "survives no outage"
+	case g.isPartial:
+		survives = "survives an outage of at most " + outageLength(g.survives)
+	}
+	if g.QuietOn != "" {
+		return sentence.Format(survives+", limited by the expiry of its offset on %s, because "+capacity.QuietRemedy, sentence.Name(g.QuietOn))
+	}
+	if g.LimitedBy == capacity.ByOffsetsExpiry {
+		return sentence.Words(survives + ", limited by the expiry of its offsets")
+	}
+	return sentence.Format(survives+", limited by "+g.LimitedBy+" on %s", sentence.Name(g.LimitedOn))
+}
+
+// outageLength writes a time in words. It rounds down, to hours from a day on and to minutes from a minute on.
+func outageLength(length model.Millis) string {
+	const minute, hour, day = 60_000, 3_600_000, 86_400_000
+	large, small := model.Millis(hour), model.Millis(minute)
+	if length >= day {
+		large, small = day, hour
+	}
+	whole, rest := length/large*large, length%large/small*small
+	switch {
+	case whole > 0 && rest > 0:
+		return human.Words(whole) + " " + human.Words(rest)
+	case whole+rest > 0:
+		return human.Words(whole + rest)
+	}
+	return human.Duration(length)
 }
 
 func (t Topic) line() Line {
-	cells := t.Fit.Cells()
+	figures := t.Fit.Cells()
 	var fit, unread, idle string
 	switch t.Fit.Fit {
 	case capacity.TooShort.String():
-		fit = "is too short for an outage of " + duration(model.MillisOf(query.DefaultOutage)) + " (" + clauses(cells.Needs, cells.DiskChange, t.Fit.Reason) + ")"
+		fit = "is too short for an outage of " + human.Words(model.MillisOf(query.DefaultOutage)) + " (" + clauses(figures.Needs, figures.DiskChange, t.Fit.Reason) + ")"
 	case capacity.CanShorten.String():
-		fit = "could be shorter (" + cells.Needs + ", " + cells.DiskChange + ")"
+		fit = "could be shorter (" + figures.Needs + ", " + figures.DiskChange + ")"
 	}
 	if t.HasNoReader {
 		unread = "has no known reader"
@@ -249,5 +278,9 @@ func (t Topic) line() Line {
 	if t.IdleMs > 0 {
 		idle = "has got no record for " + duration(t.IdleMs)
 	}
-	return Line{Topic: t.Fit.Topic, Text: sentence.Words(clauses(fit, unread, idle) + ". Disk space: " + cells.Disk + ".")}
+	disk := "takes " + figures.Disk
+	if !t.Fit.Disk.IsKnown() {
+		disk = "has an unknown size"
+	}
+	return Line{Topic: t.Fit.Topic, Cells: cells(clauses(fit, unread, idle), disk)}
 }

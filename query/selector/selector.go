@@ -36,7 +36,7 @@ func Parse(params url.Values) Selector {
 func (s Selector) Values() url.Values {
 	params := url.Values{"owner": s.Owners, "topic": s.Topics, "q": s.Searches}
 	for _, group := range s.Groups {
-		params.Add("group", view.LabelValue(group))
+		params.Add("group", view.AsLabelValue(group))
 	}
 	return params
 }

@@ -18,11 +18,25 @@ type Part struct {
 	IsName bool
 }
 
-// Words returns a text without a name.
-func Words(text string) Text { return Text{{Words: text}} }
+// Words returns a text without a name. It has no part if text is empty.
+func Words(text string) Text {
+	if text == "" {
+		return nil
+	}
+	return Text{{Words: text}}
+}
 
-// Name returns a name as the metrics label it, with its invisible characters escaped.
-func Name(text string) Text { return Text{{Words: human.Escape(view.LabelValue(text)), IsName: true}} }
+// A long name keeps this many characters from its start and from its end. Together they hold any topic's name.
+const keptStart, keptEnd = 200, 50
+
+// Name returns a name as the metrics label it, with its invisible characters escaped. A very long one loses its middle.
+func Name(text string) Text {
+	name := []rune(human.Escape(view.AsLabelValue(text)))
+	if len(name) > keptStart+keptEnd {
+		name = slices.Replace(name, keptStart, len(name)-keptEnd, '…')
+	}
+	return Text{{Words: string(name), IsName: true}}
+}
 
 // Format returns a pattern with each %s replaced by the next text.
 func Format(pattern string, texts ...Text) (whole Text) {

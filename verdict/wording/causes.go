@@ -94,6 +94,9 @@ func Causes() []verdict.Cause {
 // Cause returns the name of a cause for the status page and the check command. It is empty for NoCause.
 func Cause(c verdict.Cause) string { return wordsFor(c).name }
 
+// CauseState continues "It" with a cause, as in "has stopped". It is empty for NoCause.
+func CauseState(c verdict.Cause) string { return wordsFor(c).state }
+
 func stalledText(e *verdict.Evidence) string {
 	switch {
 	case mayBeDown(e):

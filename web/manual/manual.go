@@ -19,16 +19,15 @@ import (
 
 // section is a directory of Markdown pages.
 type section struct {
-	title string
-	route string // the first element of the URL path
-	dir   string // in the repository
-	files fs.FS
-	index string // the page that the route itself shows; if empty, it shows a list of the pages
+	route    string // the first element of the URL path
+	dir      string // in the repository
+	files    fs.FS
+	isListed bool // Its README lacks a list of its pages.
 }
 
 var sections = []section{
-	{title: "Runbooks", route: "runbooks", dir: "alerts/runbooks", files: runbooks.Files},
-	{title: "Manual", route: "docs", dir: "docs", files: docs.Files, index: "README"},
+	{route: "runbooks", dir: "alerts/runbooks", files: runbooks.Files, isListed: true},
+	{route: "docs", dir: "docs", files: docs.Files},
 }
 
 //go:embed page.html
@@ -56,9 +55,6 @@ func (s section) redirectToIndex(w http.ResponseWriter, _ *http.Request) {
 // servePage serves the index, or the page that the path names with or without ".md".
 func (s section) servePage(w http.ResponseWriter, req *http.Request) {
 	name := strings.TrimSuffix(strings.TrimPrefix(req.URL.Path, "/"+s.route+"/"), ".md")
-	if name == "" {
-		name = s.index
-	}
 	source, err := s.markdown(name)
 	if err != nil {
 		Error(w, req, http.StatusNotFound, NotFoundText)
@@ -101,17 +97,21 @@ func rootOf(name string) string {
 	return strings.Repeat("../", 1+strings.Count(name, "/"))
 }
 
-// markdown returns the named page, or a list of all pages if name is empty.
+// markdown returns the named page. If name is empty, it returns the README with a list of the other pages below its title.
 func (s section) markdown(name string) ([]byte, error) {
-	if name != "" {
-		return fs.ReadFile(s.files, name+".md")
+	source, err := fs.ReadFile(s.files, cmp.Or(name, "README")+".md")
+	if name != "" || !s.isListed || err != nil {
+		return source, err
 	}
+	title, rest, _ := strings.Cut(string(source), "\n")
 	files, err := fs.Glob(s.files, "*.md")
-	index := []byte("# " + s.title + "\n\n")
+	list := ""
 	for _, file := range files {
-		index = append(index, "- ["+strings.TrimSuffix(file, ".md")+"]("+file+")\n"...)
+		if file != "README.md" {
+			list += "- [" + strings.TrimSuffix(file, ".md") + "](" + file + ")\n"
+		}
 	}
-	return index, err
+	return []byte(title + "\n\n" + list + rest), err
 }
 
 // resolve converts a link on the named page to a URL. It returns the path and false for a file of the repository that is not

@@ -62,7 +62,7 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 }
 
 func (s scene) newCard(r *row) card {
-	c := card{line: s.line(r), Finished: r.lossIsFinished(), Group: nameText(r.Group), URL: groupURL(r.Group), Text: s.explain("card", r.Verdict)}
+	c := card{line: s.line(r), Finished: r.lossIsFinished(), Group: nameText(r.Group), URL: s.groupURL(r.Group), Text: s.explain("card", r.Verdict)}
 	if s.hasPlan {
 		advice := wording.BesidesPlan(r.Decision)
 		c.Text = explanation{Why: c.Text.Why, What: c.Text.What, Advice: advice.Text, Links: []wording.Link{advice.Link}}

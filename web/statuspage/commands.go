@@ -47,5 +47,5 @@ type explanation struct {
 func (s scene) explain(place string, v *verdict.Verdict) explanation {
 	text := wording.OnStatusPage(v.Decision)
 	id, changesLimit := place+"-"+topicID(v.Group, v.Topic).String(), text.Raise != topicconfig.Limits{}
-	return explanation{Text: text, GroupURL: groupURL(v.Group), Change: s.changeOf(id, v.Topic, topicconfig.Command{Strimzi: text.Strimzi, ChangesLimit: changesLimit})}
+	return explanation{Text: text, GroupURL: s.groupURL(v.Group), Change: s.changeOf(id, v.Topic, topicconfig.Command{Strimzi: text.Strimzi, ChangesLimit: changesLimit})}
 }

@@ -49,7 +49,7 @@ func (s scene) extensionText(t *protect.TopicStatus) *extensionText {
 		e.Limits = append(e.Limits, limitChange{string(l.Key), original, l.Key.Format(l.Value)})
 	}
 	for _, group := range t.Groups[:len(t.Groups)-e.MoreGroups] {
-		e.Groups = append(e.Groups, link{nameText(group), groupURL(group)})
+		e.Groups = append(e.Groups, link{nameText(group), s.groupURL(group)})
 	}
 	return e
 }

@@ -3,7 +3,6 @@ package statuspage
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
@@ -73,9 +72,6 @@ func (f filter) Group() string { return onlyOf(f.Groups) }
 
 // Topic returns the selected topic, or "" unless there is exactly one.
 func (f filter) Topic() string { return onlyOf(f.Topics) }
-
-// Owner names the selected owners for a sentence.
-func (f filter) Owner() string { return strings.Join(f.Owners, " or ") }
 
 func firstOf(values model.Selection) string {
 	if len(values) == 0 {

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/query/selector"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -14,6 +15,7 @@ type frame struct {
 	JSONURL     string // of the forecasts that the page is about
 	// ListURL, TopicsURL and ReportURL keep the owners that the page is about.
 	ListURL, TopicsURL, ReportURL string
+	Team                          string // names those owners
 	Title                         string
 	Headline                      string
 	Part                          string // empty if the exporter watches the whole cluster
@@ -29,6 +31,7 @@ func (p *Pages) frame(v *view.View, title string, only selector.Selector) frame 
 	f := frame{
 		MetricsPath: strings.TrimPrefix(p.cfg.MetricsPath, "/"), Title: title, Good: v.Up(), Headline: headline(v),
 		ListURL: selectedURL("./", owners), TopicsURL: selectedURL("topics", owners), ReportURL: selectedURL("report", owners),
+		Team:    human.Escape(strings.Join(only.Owners, " or ")),
 		Refresh: max(1, int(p.cfg.PollInterval.Seconds())), Part: wording.PartNotice(v.Part), JSONURL: apiURL("forecasts", filter{}),
 	}
 	if v.Info.Name != "" {

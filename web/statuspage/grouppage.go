@@ -12,7 +12,6 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/historytext"
-	"kafka-retention-exporter/query/selector"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/unread"
 	"kafka-retention-exporter/verdict/wording"
@@ -55,10 +54,11 @@ type groupPage struct {
 
 // ServeGroup serves the page of the group that the parameter name gives. Alerts link to it.
 func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
-	s, params := p.scene(), req.URL.Query()
+	params := req.URL.Query()
+	s := p.scene(params)
 	s.hasPlan = true
 	name := s.resolveRemembered(resolveGroup(s.topics, params.Get("name")))
-	page := groupPage{frame: p.frame(s.View, "Group "+nameText(name), selector.Selector{}), ID: "topics", Name: nameText(name), SearchURL: parseQuery(url.Values{"q": {name}}).url()}
+	page := groupPage{frame: p.frame(s.View, "Group "+nameText(name), s.team()), ID: "topics", Name: nameText(name), SearchURL: parseQuery(url.Values{"q": {name}, "owner": s.query.Owners}).url()}
 	topics := ofGroup(s.topics, name)
 	var group model.Group
 	var watched bool
@@ -71,7 +71,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	}
 	number, _ := strconv.Atoi(params.Get("page"))
 	shown, pages := paginate(ordering{column: byTime}.sorted(topics), "topic", pageRows, number, func(n int) string {
-		return groupURL(name) + "&page=" + strconv.Itoa(n)
+		return s.groupURL(name) + "&page=" + strconv.Itoa(n)
 	})
 	page.Pages, page.Owned = pages, len(ownersOf(shown)) > 0
 	cards := s.cards(shown, pageRows)
@@ -85,7 +85,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 			text.Rates = s.ratesText(topic)
 		}
 		text.ShortPage = s.shortPageText(topic)
-		text.AllURL, text.Required = listURL(byName(name, topic.Topic)), requirementText(topic)
+		text.AllURL, text.Required = s.readerURL(name, topic.Topic), requirementText(topic)
 		page.Topics, page.Extended = append(page.Topics, text), page.Extended || text.Extended
 	}
 	groups := groupRows(topics)
@@ -101,14 +101,14 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 		page.JSONURL = apiURL("forecasts", byName(name, ""))
 		page.Plan = s.planOf(name, page.Summary)
 		page.History = s.historyOf(name, anyHasAlerts(topics))
-		page.Remembered = s.rememberedTable(byName(name, ""), pageRows, 1, func(int) string { return listURL(byName(name, "")) })
+		page.Remembered = s.rememberedTable(byName(name, ""), pageRows, 1, func(int) string { return listURL(s.named(name, "")) })
 		page.Remembered.Incomplete = ""
 	}
 	if watched && group.Kind != model.KindExternal {
 		page.Members = memberListOf(group)
 	}
 	read := topicsOf(groups)
-	page.Findings = s.findingList(func(topic string) bool { return read[topic] }, false, query{filter: byName(name, ""), harmless: true}.url())
+	page.Findings = s.findingList(func(topic string) bool { return read[topic] }, false, query{filter: s.named(name, ""), harmless: true}.url())
 	code := http.StatusOK
 	if page.Missing != "" && len(page.Losses.Rows) == 0 && page.History == nil {
 		code = http.StatusNotFound
@@ -189,6 +189,3 @@ func memberListOf(g model.Group) *memberList {
 	}
 	return list
 }
-
-// groupURL returns a relative URL, because a proxy may add a path prefix.
-func groupURL(group string) string { return "./group?" + url.Values{"name": {group}}.Encode() }

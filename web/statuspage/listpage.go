@@ -41,7 +41,7 @@ type listPage struct {
 
 // ServeList serves one page of the list, as the URL query describes it.
 func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
-	s := p.scene()
+	s := p.scene(req.URL.Query())
 	s.isList = true
 	q := parseQuery(req.URL.Query())
 	q.Groups = resolveGroups(s.topics, q.Groups)
@@ -81,7 +81,7 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 		Abandoned:       s.abandonedTable(q, abandoned),
 		AbandonedGroups: len(abandoned),
 		AbandonedAlerts: slices.ContainsFunc(namedApart, func(g *row) bool { return g.Severity != "" }),
-		Unknown:         unknownRows(s.View),
+		Unknown:         s.unknownRows(listed),
 		Findings:        s.findingList(listed.hasTopic, q.harmless, otherFindings.url()),
 	}
 	if len(q.Searches) > 0 {
@@ -170,7 +170,7 @@ func (s scene) topCard(groups []*row, isOfOneGroup bool) topCard {
 			top.Unknown++
 		}
 		if s.Current() && slices.ContainsFunc(g.topics, (*row).hasStopped) {
-			top.addStopped(g.Group)
+			top.addStopped(link{nameText(g.Group), s.groupURL(g.Group)})
 		}
 		for _, t := range g.topics {
 			top.FreshLoss = top.FreshLoss || t.FreshLoss
@@ -188,13 +188,13 @@ func (s scene) topCard(groups []*row, isOfOneGroup bool) topCard {
 	return top
 }
 
-func (top *topCard) addStopped(group string) {
+func (top *topCard) addStopped(group link) {
 	top.Stopped++
 	if top.Stopped > namedStopped {
 		top.MoreStopped++
 		return
 	}
-	top.FirstStopped = append(top.FirstStopped, link{nameText(group), groupURL(group)})
+	top.FirstStopped = append(top.FirstStopped, group)
 }
 
 // tile toggles the filter for one severity, and counts the groups that it would show.

@@ -32,12 +32,12 @@ type lossRange struct {
 	Note             string
 }
 
-func newLossRow(r *losses.Record, now model.Instant, neverJoined bool) lossRow {
+func (s scene) lossRow(r *losses.Record) lossRow {
 	a := r.Account()
 	row := lossRow{
 		At: formatTime(r.At), Evidence: view.Evidence(r),
-		Group: nameText(r.Group), Topic: nameText(r.Topic), Partition: r.Partition, GroupURL: groupURL(r.Group), URL: pairURL(r.Key()),
-		Readable: readableRange(r, a, now), Doubt: doubtOf(r, a.Doubt(), neverJoined), Notes: lossNotes(r, a),
+		Group: nameText(r.Group), Topic: nameText(r.Topic), Partition: r.Partition, GroupURL: s.groupURL(r.Group), URL: s.pairURL(r.Key()),
+		Readable: readableRange(r, a, s.Report.At), Doubt: doubtOf(r, a.Doubt(), s.neverJoined(r.Group)), Notes: lossNotes(r, a),
 		TooSlow: a.Doubt() == losses.DoubtReadOrSkipped && r.Skipped.Len() > 0 && !r.MaybeRead,
 	}
 	row.Deleted, row.PerhapsMissed = deletedRanges(a)
@@ -66,12 +66,16 @@ func readableRange(r *losses.Record, a losses.Account, now model.Instant) *lossR
 		DeletedAt: formatMaybeTime(forecast.LossOfSkipped(r, now).At),
 	}
 	switch {
-	case !a.Skip.OffersRewind():
-		readable.Note = "No rewind is advised."
-	case r.External:
+	case a.Skip.OffersRewind() && r.External:
 		readable.Note = "To read them, move the consumer back where it stores its offsets."
-	default:
+	case a.Skip.OffersRewind():
 		readable.Note = "To read them, rewind the group."
+	case r.Rewound, a.Skip.State == losses.SkipRewindPending:
+		readable.Note = "No rewind is advised, because the group has been rewound already."
+	case r.ReadByOverride:
+		readable.Note = "No rewind is advised, because the overrides say that the group has read them."
+	default:
+		readable.Note = "No rewind is advised, because nothing shows that the group has skipped them."
 	}
 	return readable
 }

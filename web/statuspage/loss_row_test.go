@@ -74,7 +74,7 @@ func TestTheRangesOfALossDoNotOverlap(t *testing.T) {
 		perhaps  = "up to 100 records Offsets 200 to 299"
 		readable = "up to 700 records Offsets 300 to 999 "
 		rewind   = readable + "To read them, rewind the group."
-		noRewind = readable + "No rewind is advised."
+		noRewind = readable + "No rewind is advised, because "
 	)
 	for name, c := range map[string]struct {
 		change func(*losses.Record)
@@ -94,11 +94,11 @@ func TestTheRangesOfALossDoNotOverlap(t *testing.T) {
 		},
 		"rewind pending": {
 			func(r *losses.Record) { r.Rewind.PendingSince = 1 },
-			[]string{deleted, perhaps, noRewind, "No commit since the rewind"},
+			[]string{deleted, perhaps, noRewind + "the group has been rewound already.", "No commit since the rewind"},
 		},
 		"settled by the override": {
 			func(r *losses.Record) { r.ReadByOverride = true },
-			[]string{deleted, perhaps, noRewind, "Read, if the override auto_offset_reset is right"},
+			[]string{deleted, perhaps, noRewind + "the overrides say that the group has read them.", "Read, if the override auto_offset_reset is right"},
 		},
 		"external": {
 			func(r *losses.Record) { r.External = true },

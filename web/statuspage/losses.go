@@ -36,7 +36,7 @@ func (s scene) lossTable(records []*losses.Record, limit int) lossTable {
 	table := lossTable{More: max(0, len(records)-limit), Incomplete: s.LossesIncomplete(nil)}
 	shown := records[:len(records)-table.More]
 	for _, r := range shown {
-		table.Rows = append(table.Rows, newLossRow(r, s.Report.At, s.neverJoined(r.Group)))
+		table.Rows = append(table.Rows, s.lossRow(r))
 	}
 	table.Terms = termsOf(table.Rows)
 	var moreGone int64
@@ -46,7 +46,7 @@ func (s scene) lossTable(records []*losses.Record, limit int) lossTable {
 	table.MoreGone = human.Count(moreGone, "offset")
 	for _, r := range shown {
 		if r.Skip().OffersRewind() && !r.External && !s.hasPlan {
-			table.Rewinds = appendNew(table.Rewinds, link{nameText(r.Group), groupURL(r.Group)})
+			table.Rewinds = appendNew(table.Rewinds, link{nameText(r.Group), s.groupURL(r.Group)})
 		}
 	}
 	return table

@@ -10,6 +10,7 @@ import (
 	"html/template"
 	"io"
 	"net/http"
+	"net/url"
 	"runtime"
 	"sync"
 	"time"
@@ -22,6 +23,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect"
 	queries "kafka-retention-exporter/query"
+	"kafka-retention-exporter/query/selector"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/web/httpcache"
@@ -62,7 +64,8 @@ type Pages struct {
 type rows struct {
 	topics, groups []*row // sorted by group
 	abandoned      map[string]bool
-	owners         []string        // of all groups, sorted
+	owners         []string        // of all groups and topics, sorted
+	isOwned        bool            // Some group has an owner.
 	status         *protect.Status // nil without protect, and once it is stale
 	extensions     map[string]*protect.TopicStatus
 }
@@ -75,7 +78,7 @@ type scene struct {
 	now     model.Instant
 	poll    model.Millis
 	lags    *lag.History
-	query   query // of the list; empty on the other pages
+	query   query // On other pages than the list it has only the owners, which the links keep.
 	isList  bool  // The page lists many groups.
 	hasPlan bool  // The page has a group's plan, so nothing else on it has steps.
 	// partitions needs a report. Its first call indexes all losses, so the rows of a page share the result.
@@ -88,9 +91,10 @@ func (s scene) Pair(i int) forecast.Pair {
 	return f.IfSurgeLasts()
 }
 
-func (p *Pages) scene() scene {
+func (p *Pages) scene(params url.Values) scene {
 	v := p.cfg.View()
 	s := scene{View: v, rows: p.rowsOf(v), now: p.cfg.Now(), poll: model.MillisOf(p.cfg.PollInterval), lags: p.cfg.Lags()}
+	s.query.Owners = selector.Parse(params).Owners
 	s.partitions = sync.OnceValue(func() *verdict.Partitions { return verdict.PartitionsOf(v.Report) })
 	if v.Current() {
 		s.now = v.Report.At
@@ -105,7 +109,7 @@ func (p *Pages) rowsOf(v *view.View) rows {
 		topics, abandoned := topicRows(v)
 		groups := groupRows(topics)
 		status, extensions := extensionsOf(v)
-		p.lastView, p.last = weak.Make(v), rows{topics, groups, abandoned, ownersOf(groups), status, extensions}
+		p.lastView, p.last = weak.Make(v), rows{topics, groups, abandoned, v.Owners(), len(ownersOf(groups)) > 0, status, extensions}
 		runtime.AddCleanup(v, p.forget, p.lastView)
 	}
 	return p.last

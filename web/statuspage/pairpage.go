@@ -14,7 +14,6 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/losses"
-	"kafka-retention-exporter/query/selector"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -39,18 +38,19 @@ type pairPage struct {
 
 // ServePair serves the page of the pair named by the parameters group, topic and partition.
 func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
-	s, q := p.scene(), req.URL.Query()
+	q := req.URL.Query()
+	s := p.scene(q)
 	v := s.View
 	index, topic, ok := s.findPair(q)
 	if !ok {
 		requested := nameText(q.Get("group")) + " on " + nameText(q.Get("topic")) + ", partition " + nameText(q.Get("partition"))
-		p.render(w, req, v.Login(), http.StatusNotFound, "pair.html", pairPage{frame: p.frame(v, "No committed offset", selector.Selector{}), Requested: requested})
+		p.render(w, req, v.Login(), http.StatusNotFound, "pair.html", pairPage{frame: p.frame(v, "No committed offset", s.team()), Requested: requested})
 		return
 	}
 	f := s.Pair(index)
 	text := s.pairText(f, topic)
 	page := pairPage{
-		frame: p.frame(v, fmt.Sprintf("%s on %s, partition %d", text.Group, text.Topic, text.Partition), selector.Selector{}),
+		frame: p.frame(v, fmt.Sprintf("%s on %s, partition %d", text.Group, text.Topic, text.Partition), s.team()),
 		Found: true, Pair: &text, Verdict: s.line(topic), Cards: s.cards([]*row{topic}, 1),
 		Lost: newLossHelp(f, v.Snapshot.Groups[f.Key.Group].Kind == model.KindExternal), Inputs: inputsOf(f, v.Report.Pair(index), v),
 		Protection: s.protectionOf(f.Key.Group, f.Key.Topic),
@@ -59,7 +59,7 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 		page.StateText = "The group " + stateText(state) + "."
 	}
 	sameTopic := func(name string) bool { return name == f.Key.Topic }
-	page.Findings = s.findingList(sameTopic, false, query{filter: byName("", f.Key.Topic), harmless: true}.url())
+	page.Findings = s.findingList(sameTopic, false, query{filter: s.named("", f.Key.Topic), harmless: true}.url())
 	otherPartition := func(r *losses.Record) bool { return r.Partition != f.Key.Partition }
 	page.Losses = s.lossTable(slices.DeleteFunc(v.Losses(f.Key.Group, f.Key.Topic), otherPartition), pairLosses)
 	reader := byName(f.Key.Group, f.Key.Topic)

@@ -2,8 +2,6 @@ package statuspage
 
 import (
 	"cmp"
-	"net/url"
-	"strconv"
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
@@ -43,8 +41,8 @@ func (s scene) pairText(f forecast.Pair, topic *row) pairText {
 	amounts := amountsOf(f, topic.Requirement)
 	t := pairText{
 		Group: nameText(f.Key.Group), Topic: nameText(f.Key.Topic), Partition: f.Key.Partition,
-		GroupURL: groupURL(f.Key.Group), TopicURL: listURL(byName("", f.Key.Topic)),
-		RowURL: listURL(byName(f.Key.Group, f.Key.Topic)),
+		GroupURL: s.groupURL(f.Key.Group), TopicURL: s.topicURL(f.Key.Topic),
+		RowURL: s.readerURL(f.Key.Group, f.Key.Topic),
 		Note:   advice.NoteOn(f), Rule: ruleText(f), Why: explain(f, s.Report.At),
 		Lag: orUnknown(advice.Unread(f), human.Int), Used: amounts.usedText(), AwaitsDeletion: amounts.awaitsDeletion(),
 		Behind: ageOf(amounts.lag), ExpiryUnknown: !f.Expiry.At.IsKnown() && f.Standing.GroupState == model.EmptyState,
@@ -100,12 +98,4 @@ func (s scene) safeUntil(f forecast.Pair, deadlines []verdict.Deadline) displayT
 		return displayTime{Text: "no limit"}
 	}
 	return formatTime(until)
-}
-
-// pairURL returns a relative URL, because a proxy may add a path prefix. It carries the raw group
-// ID, which may contain any bytes.
-func pairURL(key model.PairKey) string {
-	return "./pair?" + url.Values{
-		"group": {key.Group}, "topic": {key.Topic}, "partition": {strconv.Itoa(int(key.Partition))},
-	}.Encode()
 }

@@ -7,7 +7,6 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/engine/view"
-	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 )
@@ -44,33 +43,32 @@ func hiddenProblems(s *model.Snapshot) (out []problemRow) {
 	return out
 }
 
+// namedUnknown is how many groups the page names for each reason.
+const namedUnknown = 10
+
+// unknownRow has the groups that lack a forecast for one reason.
 type unknownRow struct {
 	Reason, Label string
-	Count         string
+	Groups        []link
+	More          int
 }
 
-func unknownRows(v *view.View) (out []unknownRow) {
-	groups := map[forecast.Reason]int{}
-	if v.Report != nil {
-		for _, reason := range v.Report.UnknownGroups {
-			groups[reason]++
+func (s scene) unknownRows(listed listing) (out []unknownRow) {
+	groups := map[forecast.Reason][]string{}
+	for _, g := range listed.rows {
+		for _, reason := range g.reasons {
+			groups[reason] = append(groups[reason], g.Group)
 		}
 	}
 	for _, reason := range forecast.Reasons() {
-		if n := v.Unknown[reason]; n > 0 {
-			out = append(out, unknownRow{reason.String(), engine.ReasonText(reason), unknownCount(n-groups[reason], groups[reason])})
+		names := groups[reason]
+		row := unknownRow{Reason: reason.String(), Label: engine.ReasonText(reason), More: max(0, len(names)-namedUnknown)}
+		for _, name := range names[:len(names)-row.More] {
+			row.Groups = append(row.Groups, link{nameText(name), s.groupURL(name)})
+		}
+		if len(names) > 0 {
+			out = append(out, row)
 		}
 	}
 	return out
-}
-
-func unknownCount(pairs, groups int) string {
-	var parts []string
-	if pairs > 0 {
-		parts = append(parts, human.Count(pairs, "committed offset"))
-	}
-	if groups > 0 {
-		parts = append(parts, human.Count(groups, "group"))
-	}
-	return strings.Join(parts, " and ")
 }

@@ -53,7 +53,7 @@ func (p *Pages) progressOn(s scene, topics []*row) (out []progress) {
 		}
 		if len(partitions) > worstPartitions {
 			partitions = partitions[:worstPartitions]
-			shown.AllURL = listURL(byName(topic.Group, topic.Topic))
+			shown.AllURL = s.readerURL(topic.Group, topic.Topic)
 		}
 		for _, text := range s.partitionTexts(partitions) {
 			member := memberOf(s.Snapshot.Groups[topic.Group], topic.Topic, text.Number)

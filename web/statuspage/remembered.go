@@ -56,7 +56,7 @@ func (s scene) rememberedTable(f filter, size, page int, pageURL func(int) strin
 	table := rememberedTable{ID: "remembered", Pages: pages}
 	for _, t := range shown {
 		table.Rows = append(table.Rows, rememberedRow{
-			Group: nameText(t.group), URL: groupURL(t.group), Topic: nameText(t.Name), Why: whyNoOffsets(t.Topic, s.Snapshot),
+			Group: nameText(t.group), URL: s.groupURL(t.group), Topic: nameText(t.Name), Why: whyNoOffsets(t.Topic, s.Snapshot),
 			Unread: human.Int(t.Unread(s.Snapshot)), SeenAt: formatTime(t.SeenAt),
 		})
 	}

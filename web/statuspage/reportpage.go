@@ -5,7 +5,9 @@ import (
 	"errors"
 	"maps"
 	"net/http"
+	"net/url"
 	"slices"
+	"strconv"
 
 	"kafka-retention-exporter/query/report"
 	"kafka-retention-exporter/query/selector"
@@ -21,7 +23,14 @@ type reportPage struct {
 	Owners       []option
 	Since, Error string
 	Report       *report.Report
+	Sections     []reportSection
 	Trial        trialForm
+}
+
+// reportSection has one page of the lines of a section.
+type reportSection struct {
+	report.Section
+	Pages pageLinks
 }
 
 // ServeReport shows the report on the selected groups and topics.
@@ -48,9 +57,28 @@ func (p *Pages) ServeReport(w http.ResponseWriter, req *http.Request) {
 	if errors.Is(err, report.ErrNothingSelected) {
 		code = http.StatusNotFound
 	}
+	if err == nil {
+		page.Sections = reportSections(page.Report, params)
+	}
 	page.Trial.Topics, page.Trial.Owners = s.topicNames(only), only.Owners
 	page.Trial.Topic = firstOf(page.Trial.Topics)
 	p.render(w, req, s.Login(), code, "report.html", page)
+}
+
+// reportSections gives each section its own page number, in a parameter such as groups_page.
+func reportSections(r *report.Report, params url.Values) (all []reportSection) {
+	for _, whole := range r.Sections() {
+		section, name := reportSection{Section: whole}, whole.ID+"_page"
+		number, _ := strconv.Atoi(params.Get(name)) // Anything else shows the first page.
+		section.ID = "report-" + whole.ID
+		section.Lines, section.Pages = paginate(whole.Lines, "row", pageRows, number, func(n int) string {
+			other := maps.Clone(params)
+			other.Set(name, strconv.Itoa(n))
+			return "report?" + other.Encode()
+		})
+		all = append(all, section)
+	}
+	return all
 }
 
 // topicNames returns the first of the selected topics, sorted.

@@ -27,14 +27,20 @@ type amounts struct {
 	belowLogStart bool
 	// stopped is set if the group is stalled or has no members on a partition with a commit and unread records.
 	stopped bool
+	// reasons says why some partitions have no forecast.
+	reasons []forecast.Reason
 }
 
 func amountsOf(f forecast.Pair, requirement unread.Requirement) amounts {
-	return amounts{
+	a := amounts{
 		partitions: 1, unread: totalOf(advice.Unread(f)), used: totalOf(usedRatio(&f)), belowLogStart: view.IsLost(f),
 		lag: verdict.PairLag(&f, requirement), lagTopic: f.Key.Topic,
 		stopped: f.Status == forecast.StatusStopped && f.Lag().Or(0) > 0 && !f.HasUncommittedBacklog(),
 	}
+	if reason, isUnknown := f.Quality.Reason.Get(); isUnknown {
+		a.reasons = []forecast.Reason{reason}
+	}
+	return a
 }
 
 // usedRatio estimates the ratio of a group that keeps up from the age of its lag, because no lookup dates such new records.
@@ -60,6 +66,9 @@ func (a *amounts) usedText() string {
 func (a *amounts) add(b amounts) {
 	a.partitions, a.belowLogStart = a.partitions+b.partitions, a.belowLogStart || b.belowLogStart
 	a.stopped = a.stopped || b.stopped
+	for _, reason := range b.reasons {
+		a.reasons = appendNew(a.reasons, reason)
+	}
 	a.unread.add(b.unread, view.Sum)
 	a.used.add(b.used, view.Max)
 	if verdict.CompareLags(b.lag, a.lag) > 0 {
@@ -136,6 +145,9 @@ func topicRow(v *view.View, listed view.TopicRow) *row {
 	}
 	for i := r.From; i < r.To; i++ {
 		r.add(amountsOf(v.Pair(i), r.Requirement))
+	}
+	if reason, isUnknown := v.Report.UnknownGroups[r.Group]; isUnknown {
+		r.reasons = appendNew(r.reasons, reason)
 	}
 	r.lag = verdict.LagOf(r.Verdict)
 	return r

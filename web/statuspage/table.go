@@ -95,7 +95,7 @@ func (s scene) mainTable(q query, groups []*row) table {
 	text.Rows = s.partitionTexts(shown)
 	group := s.groupText(groups[0])
 	group.Topics = []topicText{text}
-	return table{ID: "list", Count: pages.Range, Headers: s.headers(q), Owned: len(s.owners) > 0, Groups: []groupText{group}, Pages: pages}
+	return table{ID: "list", Count: pages.Range, Headers: s.headers(q), Owned: s.isOwned, Groups: []groupText{group}, Pages: pages}
 }
 
 func (s scene) abandonedTable(q query, groups []*row) table {
@@ -109,7 +109,7 @@ func (s scene) abandonedTable(q query, groups []*row) table {
 // groupTable formats one page of groups.
 func (s scene) groupTable(q query, groups []*row, id string, size, page int, pageURL func(int) string) table {
 	shown, pages := paginate(q.Sort.sorted(groups), "group", size, page, pageURL)
-	t := table{ID: id, Count: pages.Range + ", " + totalsText(groups), Headers: s.headers(q), Owned: len(s.owners) > 0, Pages: pages}
+	t := table{ID: id, Count: pages.Range + ", " + totalsText(groups), Headers: s.headers(q), Owned: s.isOwned, Pages: pages}
 	for _, g := range shown {
 		text := s.groupText(g)
 		text.Toggle = q.groupToggle(g)
@@ -128,7 +128,7 @@ func (s scene) groupTable(q query, groups []*row, id string, size, page int, pag
 }
 
 func (s scene) groupText(g *row) groupText {
-	text := groupText{line: s.line(g), Name: nameText(g.Group), URL: groupURL(g.Group), Topic: topicName(g.Topic), Others: len(g.topics) - 1}
+	text := groupText{line: s.line(g), Name: nameText(g.Group), URL: s.groupURL(g.Group), Topic: topicName(g.Topic), Others: len(g.topics) - 1}
 	text.Lag, text.Tags = s.lagText(g), pagingTags(g.topics...)
 	return text
 }
@@ -165,26 +165,10 @@ func (s scene) openedTopic(q query, group, topic *row) topicText {
 	return text
 }
 
-// topicURL returns the list of a topic, with the other filters.
-func (s scene) topicURL(topic string) string {
-	return s.query.filteredURL(func(f *filter) { f.Topics = model.Select(topic) })
-}
-
-// readerURL returns the list of a group's partitions on a topic, with the other filters. If those hide the group, it returns
-// the list of the topic.
-func (s scene) readerURL(group, topic string) string {
-	narrowed := s.query.filter
-	narrowed.Groups, narrowed.Topics = model.Select(group), model.Select(topic)
-	if s.query.Any() && len(narrowed.withSeverity(narrowed.groupsOf(s))) == 0 {
-		return s.topicURL(topic)
-	}
-	return s.query.filteredURL(func(f *filter) { *f = narrowed })
-}
-
 func (s scene) partitionTexts(partitions []*row) (out []partitionText) {
 	for _, p := range partitions {
 		f := s.Pair(p.pair)
-		text := partitionText{line: s.line(p), Number: p.Partition, URL: pairURL(f.Key), Why: explain(f, s.Report.At)}
+		text := partitionText{line: s.line(p), Number: p.Partition, URL: s.pairURL(f.Key), Why: explain(f, s.Report.At)}
 		text.Lag = ageOf(p.lag)
 		text.Extended = false // the row above the partitions says so
 		if s.InputsFresh(f) {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"net/http"
-	"net/url"
 	"slices"
 	"strconv"
 
@@ -49,8 +48,8 @@ var fitLevels = map[string]string{capacity.TooShort.String(): "level-warning", c
 
 // ServeTopics shows the retention that each topic needs for an outage.
 func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
-	s, params := p.scene(), req.URL.Query()
-	only := selector.Parse(params)
+	params := req.URL.Query()
+	s, only := p.scene(params), selector.Parse(params)
 	page := topicsPage{
 		frame: p.frame(s.View, "Topics · Kafka retention", only), ID: "fits", Query: query{Selector: only}, Owners: s.ownerOptions(firstOf(only.Owners)),
 		Outage: cmp.Or(params.Get("outage"), human.Duration(model.MillisOf(queries.DefaultOutage))),
@@ -72,8 +71,8 @@ func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
 	sizesAt := s.now
 	for _, t := range shown {
 		row := fitRow{
-			FitCells: t.Cells(), Name: topicName(t.Topic), URL: listURL(byName("", t.Topic)), Level: cmp.Or(fitLevels[t.Fit], "level-none"),
-			TrialURL: "whatif?topic=" + url.QueryEscape(t.Topic), Readers: readersOf(t), Reason: t.Reason, LastWritten: "unknown",
+			FitCells: t.Cells(), Name: topicName(t.Topic), URL: s.topicURL(t.Topic), Level: cmp.Or(fitLevels[t.Fit], "level-none"),
+			TrialURL: s.trialURL(t.Topic), Readers: readersOf(t), Reason: t.Reason, LastWritten: "unknown",
 		}
 		if len(t.Readers) != 1 || t.Readers[0] != t.LargestLagBy {
 			row.LagBy = t.LargestLagBy

@@ -8,10 +8,10 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/advice/capacity"
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	queries "kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
-	"kafka-retention-exporter/query/selector"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -32,7 +32,11 @@ type whatIfPage struct {
 }
 
 type trialAnswer struct {
-	Level, Verdict, Text, Disk string
+	Level, Verdict string
+	Blocks         []answers.Block
+	// Before and After are the disk space without and with the change.
+	Before, After answers.DiskSpace
+	SizeAge       string
 	// Command and Change are empty unless the change is safe.
 	Command topicconfig.Command
 	Change  configChange
@@ -42,8 +46,9 @@ var levelByExit = map[int]string{answers.ExitSafe: "level-safe", answers.ExitRis
 
 // ServeWhatIf shows what other limits would do to a topic. It sends requests to Kafka, so the page never refreshes itself.
 func (p *Pages) ServeWhatIf(w http.ResponseWriter, req *http.Request) {
-	s, params := p.scene(), req.URL.Query()
-	team := selector.Selector{Owners: selector.Parse(params).Owners}
+	params := req.URL.Query()
+	s := p.scene(params)
+	team := s.team()
 	form := trialForm{strings.TrimSpace(params.Get("topic")), params.Get("retention.ms"), params.Get("retention.bytes"), s.topicNames(team), team.Owners}
 	page := whatIfPage{frame: p.frame(s.View, "Try a retention", team), Trial: form, Facts: s.topicSummary(form.Topic)}
 	page.Refresh = 0
@@ -83,12 +88,13 @@ func limitChanges(params url.Values) ([]advice.Change, error) {
 func (p *Pages) try(ctx context.Context, s scene, topic string, changes []advice.Change) *trialAnswer {
 	result, now := s.Fresh(), p.cfg.Now()
 	whatIf := queries.WhatIf(ctx, result, now, p.cfg.LogReader, queries.AskSet(topic, changes...))
-	var text strings.Builder
-	_ = whatIf.Summary(&text, now) // A Builder does not fail.
-	answer := &trialAnswer{Level: levelByExit[whatIf.Exit], Verdict: whatIf.Verdict(), Text: text.String()}
+	answer := &trialAnswer{Level: levelByExit[whatIf.Exit], Verdict: whatIf.Verdict(), Blocks: whatIf.Blocks(now)}
 	only := queries.Filter{Topics: model.Select(topic)}
 	disk := queries.Plan(result, now, only, 0, changes, capacity.PlanHorizon.Duration())
-	answer.Disk = disk.BeforeAndAfter(queries.Plan(result, now, only, 0, nil, 0))
+	answer.Before, answer.After = queries.Plan(result, now, only, 0, nil, 0).DiskSpace(), disk.DiskSpace()
+	if readAt, isRead := answer.Before.ReadAt.Get(); isRead {
+		answer.SizeAge = human.Duration(now.Sub(readAt) / second * second)
+	}
 	if fillsAVolume := disk.Exit == answers.ExitRisk; fillsAVolume && whatIf.Exit == answers.ExitSafe {
 		answer.Level = levelByExit[answers.ExitUnsure]
 	}

@@ -74,11 +74,11 @@ func testForecasts(t *testing.T, url string, groups int) {
 
 // testReport logs the time, and checks that the report is short and says what it has folded.
 func testReport(t *testing.T, url string, groups int) {
-	for _, path := range []string{"/report", "/api/v1/report?format=markdown"} {
+	for path, folded := range map[string]string{"/report": "1 to 100 of " + human.Count(groups, "row"), "/api/v1/report?format=markdown": "Left out: "} {
 		began := time.Now()
 		text, err := io.ReadAll(get(t, url+path))
 		t.Logf("%s: %d kB in %v", path, len(text)/1000, time.Since(began).Round(time.Millisecond))
-		if folded := "These are the first 10 of " + human.Int(groups/2); err != nil || !bytes.Contains(text, []byte(folded)) || len(text) > maxPageBytes {
+		if err != nil || !bytes.Contains(text, []byte(folded)) || len(text) > maxPageBytes {
 			t.Errorf("%s is too long, or lacks %q: %v\n%.3000s", path, folded, err, text)
 		}
 	}

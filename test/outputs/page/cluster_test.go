@@ -53,6 +53,7 @@ type consumer struct {
 	only   model.Maybe[int32] // restricts the group to one partition
 	// neverJoins is set for a job that only stores commits, as Flink does.
 	neverJoins bool
+	isClassic  bool // The group has the classic protocol, and not that of KIP-848.
 	// spread is the additional lag per partition number.
 	spread model.Millis
 	// These count from startup; 0 is never. After stopsAfter it reads no more and is in stoppedState. After joinsAfter it has members.
@@ -166,6 +167,9 @@ func (c *cluster) group(name string, consumers []consumer) model.Group {
 			key := model.PartitionKey{Topic: r.topic, Partition: i}
 			g.Offsets.Put(key, model.ReadAt(model.Commit{Offset: min(t.offsetAt(read), t.offsetAt(c.now))}, c.now))
 		}
+	}
+	if len(consumers) > 0 && consumers[0].isClassic {
+		g.Kind = model.KindClassic
 	}
 	if len(consumers) > 0 && consumers[0].neverJoins {
 		g.Kind, g.ProtocolType = model.KindClassic, ""

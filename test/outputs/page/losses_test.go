@@ -44,7 +44,7 @@ func TestListOfLosses(t *testing.T) {
 		for group, want := range map[string][]string{
 			"billing": {deleted},
 			"ledger":  {deleted, perhaps, readable, "To read them, rewind the group."},
-			"mailer":  {deleted, readable, "No rewind is advised."},
+			"mailer":  {deleted, readable, "No rewind is advised, because the overrides say that the group has read them."},
 		} {
 			if got := eval[[]string](b, fmt.Sprintf(lossOfJS, group)); !slices.Equal(got, want) {
 				t.Errorf("%s at %d px: %q, want %q", group, width, got, want)

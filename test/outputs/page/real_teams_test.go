@@ -81,7 +81,7 @@ func TestSixQuestionsOnARealBroker(t *testing.T) {
 	}
 	b.open(link)
 	b.save("real-report-phone", true)
-	report := [2]string{b.text("#report"), run("report --owner=search", answers.ExitSafe)}
+	report := [2]string{strings.Join(strings.Fields(b.text("#report")), " "), run("report --owner=search", answers.ExitSafe)}
 	cost := [2]string{tried("30d"), run("plan --owner=search --set=retention.ms=30d", answers.ExitSafe)}
 	change := [2]string{tried("1m"), run("whatif --topic=orders --set=retention.ms=1m", answers.ExitRisk)}
 
@@ -89,11 +89,11 @@ func TestSixQuestionsOnARealBroker(t *testing.T) {
 		question, want string
 		answers        [2]string
 	}{
-		{"am I behind, and since when", `search-index is [78]m( \d+s)? behind, and has lagged since \d`, report},
-		{"how long may I be down", `It may be down for 1d 23h, by retention.ms on orders`, report},
-		{"which groups are dead", `search-old has shown no member and no progress for 1[56]m`, report},
+		{"am I behind, and since when", `search-index is [78]m( \d+s)? behind( and falling further behind)?, and has lagged since \d`, report},
+		{"how long may I be down", `survives an outage of 1 day 23 hours, limited by retention.ms on orders`, report},
+		{"which groups have stopped", `search-old (is|keeps up)`, report},
 		{"how did our week go", `search-index had an incident with a warning on orders`, report},
-		{"what would 30 days cost", `with all replicas: 2[4-7](\.\d)? GiB`, cost}, // Those have 24.1 GiB, and a segment has 1 GiB.
+		{"what would 30 days cost", `(with all replicas: |After the change\s+)2[4-7](\.\d)? GiB`, cost}, // Those have 24.1 GiB, and a segment has 1 GiB.
 		{"is this pull request safe", `would lose records on 1 topic`, change},
 	} {
 		for _, answer := range q.answers {
@@ -105,6 +105,9 @@ func TestSixQuestionsOnARealBroker(t *testing.T) {
 	if text := report[0] + report[1]; strings.Contains(text, "payments-") || strings.Contains(text, "data-") || strings.Contains(text, "exports") {
 		t.Errorf("the report has something of another team:\n%s", text)
 	}
-	expectText(b, url+"/report?owner=data", "#report", "data-etl keeps up", "exports has no known reader")
+	if text := report[0] + report[1]; strings.Contains(text, "seems dead") {
+		t.Errorf("a group seems dead after a quarter of an hour:\n%s", text)
+	}
+	expectText(b, url+"/report?owner=data", "#report", "data-etl\nkeeps up", "exports\nhas no known reader")
 	b.checkClean(url)
 }

@@ -108,7 +108,7 @@ func checkReport(b *tab, s *testServer) {
 	b.open(s.url + "/?owner=payments")
 	b.follow(`#endpoints a[href^="report"]`)
 	b.wantTexts("#report h2", "Open alerts", "Incidents", "Groups", "Topics")
-	b.wantTexts("#report-groups li > a", "billing", "archive", "fraud-report")
+	b.wantTexts("#report-groups th > a", "billing", "archive", "fraud-report")
 	if bottom := eval[float64](b, `document.querySelector("#report").getBoundingClientRect().bottom - innerHeight`); bottom > 0 {
 		b.t.Errorf("the report ends %.0f below the first screen", bottom)
 	}
@@ -117,7 +117,7 @@ func checkReport(b *tab, s *testServer) {
 	if got, want := b.paste(), getText(b.t, s.url+"/api/v1/report?owner=payments&format=markdown"); got != want {
 		b.t.Errorf("the button copies\n%s\nand the API has\n%s", got, want)
 	}
-	expectText(b, s.url+"/report?owner=search", "#report-topics", "exports has no known reader")
+	expectText(b, s.url+"/report?owner=search", "#report-topics", "exports\thas no known reader")
 	b.try("exports", "2d")
 	b.wantTexts(`#endpoints a[href="report?owner=search"]`, "Report")
 	b.checkClean(s.url)
@@ -139,7 +139,7 @@ func checkTrial(b *tab, s *testServer) {
 	b.follow(`#fits a[href^="whatif"]`)
 	b.try("payments", "30d")
 	// Three partitions get 31 records of 900 bytes each second.
-	expectText(b, eval[string](b, "location.href"), "#answer", "No group would lose records.", "Disk space now: 6.", "GiB once the present limits are reached", "202 GiB",
+	expectText(b, eval[string](b, "location.href"), "#answer", "No group would lose records.", "Disk space now, read ", "At the present limits", "After the change", "202 GiB",
 		"Outage that its readers survive: 1d now, and 7d after the change.", "Their committed offsets then expire", "--add-config 'retention.ms=2592000000'")
 	if refresh := eval[string](b, `document.body.dataset.refresh ?? ""`); refresh != "" && refresh != "0" {
 		b.t.Errorf("the page refreshes itself every %s seconds", refresh)
@@ -208,7 +208,7 @@ func TestNamesStayTextInTheReport(t *testing.T) {
 	c := unusualNames()
 	c.groups["`a`\n# @here [x](y)"] = []consumer{{topic: "orders", behind: hour, speed: 1, state: "Stable"}}
 	b, s := openTab(t), serve(t, c, 10)
-	expectText(b, s.url+"/report", "#report-groups", "<img src=x onerror=alert(1)> is 20h", "`a`\\n# @here [x](y) is 1h")
+	expectText(b, s.url+"/report", "#report-groups", "<img src=x onerror=alert(1)>\tis 20h", "`a`\\n# @here [x](y)\tis 1h")
 	b.wantTexts("main img")
 	b.checkClean(s.url)
 	markdown := getText(t, s.url+"/api/v1/report?format=markdown")

@@ -1,5 +1,5 @@
 // Optional enhancements: refresh, sort and open rows in place, filter while typing, wrapped commands and copy buttons.
-// All content is rendered by the server. The manual uses only the copy buttons.
+// All content is rendered by the server. The manual uses only the last two.
 "use strict";
 (() => {
   const refreshMs = Number(document.body.dataset.refresh) * 1000;
@@ -166,6 +166,12 @@
     for (const details of next.querySelectorAll("details")) details.open = isOpen.get(details.id) ?? details.open;
   }
 
+  // showTrouble also replaces the header's line about the cluster, which the next update restores.
+  function showTrouble(sentence) {
+    notice.textContent = `${sentence} This page may be out of date.`;
+    Object.assign(document.querySelector("#status p"), {className: "bad", textContent: sentence});
+  }
+
   // fetchPage returns null if the exporter does not answer, or a later request has replaced this one.
   async function fetchPage() {
     loading?.abort();
@@ -178,7 +184,7 @@
       if (!next.getElementById("content")) throw new Error("unexpected response");
       return next;
     } catch {
-      if (request === loading) notice.textContent = `The exporter is ${trouble}. This page may be out of date.`;
+      if (request === loading) showTrouble(`The exporter is ${trouble}.`);
       return null;
     } finally {
       if (request === loading) loading = null;
@@ -223,10 +229,12 @@
   // keepWordsWhole marks each word of a command, and each flag and date in a sentence, because browsers break a line
   // after any hyphen. Without this, a long command scrolls sideways.
   function keepWordsWhole(page) {
-    for (const code of page.querySelectorAll("code.command")) {
+    for (const code of page.querySelectorAll("code.command, .language-sh, .language-bash, .language-console")) {
       if (code.textContent.length <= longestWrapped) markWords(code, /(\S+)/);
     }
-    for (const sentence of page.querySelectorAll(".live p, .live strong, #thresholds td")) markWords(sentence, /(\B--\S+|\d{4}-\d\d-\d\d)/);
+    for (const sentence of page.querySelectorAll(".live p, .live strong, #thresholds td, #answer p, .report td, .manual :not(pre) > code")) {
+      markWords(sentence, /(\B--\S+|\d{4}-\d\d-\d\d)/);
+    }
   }
   function markWords(element, pattern) {
     for (const text of [...element.childNodes].filter((node) => node.nodeType === Node.TEXT_NODE)) {
