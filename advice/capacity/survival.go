@@ -139,7 +139,7 @@ func (rs *Readers) addForecasts(r *Reader, p *lowering.Poll, pairs []forecast.Pa
 		r.offsets = r.offsets.Least(offsetLasts(f, p.Report, offsetsRetention))
 		r.offsets.Doubt = cmp.Or(r.offsets.Doubt, doubtOn(f, maySkip))
 		isBehind := !f.KeepsUp() || f.Status == forecast.StatusRemainder
-		if !isBehind || f.Backlog.Markers != forecast.NoMarkers {
+		if !isBehind || f.Backlog.Markers >= forecast.LikelyMarkers {
 			continue
 		}
 		if due, isDated := f.IfStopped.ByAge.Get(); isDated {
@@ -194,8 +194,6 @@ func doubtOn(f *forecast.Pair, maySkip bool) string {
 		return about(f, "it has unread records on %s/%d, and has never committed there")
 	case !f.Position.IsCommitted() && maySkip:
 		return about(f, "it has never committed on %s/%d, so it may skip the records that arrive there. If it starts at the earliest offset, set auto_offset_reset")
-	case f.Backlog.Markers == forecast.PossibleMarkers:
-		return about(f, "its last offsets on %s/%d may be unread records or transaction markers")
 	case hasUnread && !isDated && !f.KeepsUp():
 		return about(f, "the age of its unread records on %s/%d is unknown")
 	}
