@@ -84,12 +84,12 @@ type Survival struct {
 	BeforeMs Number `json:"before_ms"`
 	// AfterMs is that time after the change, where -1 is unlimited.
 	AfterMs Number `json:"after_ms"`
-	// AfterAtMostMs is an upper bound on `after_ms`, even if that is unknown.
-	AfterAtMostMs Number `json:"after_at_most_ms"`
 	// ByOffsetsExpiry is true if `after_ms` is the time after which committed offsets expire, which no topic config changes.
 	ByOffsetsExpiry bool `json:"by_offsets_expiry,omitempty"`
 	// TooShortForMs is the outage that was asked about, if `after_ms` is less.
 	TooShortForMs int64 `json:"too_short_for_ms,omitempty"`
+
+	afterAtMost model.Millis // This bounds AfterMs, even if that is unknown.
 }
 
 // RetentionCheck is the predicted effect of the next retention check on one partition.
@@ -219,7 +219,7 @@ func (a WhatIf) Surviving(outage model.Millis) WhatIf {
 	for _, o := range a.Topics {
 		switch survives := o.Survives; {
 		case !a.countsLosses(o), survives == nil:
-		case 0 <= survives.AfterAtMostMs.Or(-1) && survives.AfterAtMostMs.Or(0) < int64(outage):
+		case survives.afterAtMost < outage:
 			o.Survives = new(*survives)
 			o.Survives.TooShortForMs = int64(outage)
 		case !survives.AfterMs.IsKnown():
@@ -257,7 +257,7 @@ func outcomeOf(o whatif.Outcome, factor float64) Outcome {
 	if s := o.Survival; s.HasReaders {
 		out.Survives = &Survival{
 			BeforeMs: LimitedTime(s.Before.Time()), AfterMs: LimitedTime(s.After.Time()),
-			AfterAtMostMs: LimitedTime(model.Known(s.After.AtMost)), ByOffsetsExpiry: s.After.LimitedBy == capacity.ByOffsetsExpiry,
+			afterAtMost: s.After.AtMost, ByOffsetsExpiry: s.After.LimitedBy == capacity.ByOffsetsExpiry,
 		}
 	}
 	for _, c := range o.Changes {

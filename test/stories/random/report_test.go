@@ -168,7 +168,7 @@ func (f *teamFacts) checkLag(r *report.Report) error {
 		return truth-tolerance <= model.Millis(stated) && model.Millis(stated) <= truth+tolerance
 	}
 	g := r.Groups[i]
-	if lag, isKnown := g.LagMs.Get(); isKnown && !isNear(lag, g.LagMarginMs, f.waits) {
+	if lag, isKnown := g.LagMs.Get(); isKnown && !isNear(lag, g.LagMarginMs, f.waits) && !(g.LagIsUpperBound && f.waits < model.Millis(lag)) {
 		return fmt.Errorf("it is %s behind", judges.Clock(f.waits))
 	}
 	if since, isBehind := g.BehindSince.Get(); isBehind && since.Sub(sim.Epoch) < f.caughtUpAt-2*companyPoll {

@@ -37,7 +37,7 @@ func expiredReaderCounts(in *incident, p programs) {
 	if exit, text := m.ask(p, cut...); exit != answers.ExitUnsure || !strings.Contains(text, "the offsets of group dormant have expired") {
 		in.t.Errorf("whatif exits with %d:\n%s", exit, text)
 	}
-	if _, text := m.ask(p, "plan", "--outage=1m", "--topic="+l.name); !strings.Contains(text, "group dormant: its offsets have expired") || !strings.Contains(text, "do not shorten") {
+	if _, text := m.ask(p, "plan", "--outage=1m", "--topic="+l.name); !strings.Contains(text, "group dormant (survives 0s on "+l.name+"): it only may read, because its offsets have expired") || !strings.Contains(text, "do not shorten") {
 		in.t.Errorf("plan says:\n%s", text)
 	}
 }
