@@ -52,15 +52,16 @@ func (t Traffic) rates(s *model.Snapshot, report *forecast.Report, topic string)
 		}
 
 		oldest, _ := s.Partitions.Get(key).Oldest.Get()
-		age := report.At.Sub(oldest.Timestamp)
-		isSpread := oldest.Found && age >= minAgeForRate && outlook.Newest.Or(report.At).Sub(oldest.Timestamp) > OneBatch
+		age := model.MaybeOf(report.At.Sub(oldest.Timestamp), oldest.Found).Or(0)
+		isSpread := age >= minAgeForRate && outlook.Newest.Or(report.At).Sub(oldest.Timestamp) > OneBatch
 		hasHistory = hasHistory || isSpread || outlook.GetsRecords
 
 		var r Rate
 		if t.Watched >= minAgeForRate || outlook.GetsRecords {
 			r = t.watchedRate(n)
 		}
-		if isSpread && age > t.Watched && t.Watched < week {
+		agreesWithPolls := outlook.GetsRecords && outlook.ByteRate.Or(0) <= 2*r.Day // A young log then began with no backlog.
+		if isOlderThanPolls := age > t.Watched && t.Watched < week; isOlderThanPolls && (isSpread || agreesWithPolls) {
 			r.Mean = t.overWholeDays(outlook.ByteRate.Or(0), age)
 		}
 		lacksSize := !outlook.ByteRate.IsKnown() || outlook.Rose.IsKnown() && outlook.RecordSize.Or(r.Mean) == 0
