@@ -176,6 +176,21 @@ func topicNeed(t *advice.Topic, s *model.Snapshot, assumed overrides) (need Topi
 	return need, unsure
 }
 
+// diskChange returns the disk space that the limits of a fit would add. It is unknown if the fit names none.
+func diskChange(t *advice.Topic, s *model.Snapshot, fit TopicFit, rates disks.Rates) model.Maybe[model.Bytes] {
+	if len(fit.Needs) == 0 {
+		return model.Maybe[model.Bytes]{}
+	}
+	before, _ := topicNeed(t, s, overrides{rates: rates})
+	after, _ := topicNeed(t, s, overrides{rates: rates, changes: fit.Needs})
+	// A saving compares two steady sizes, because the present size falls with each deleted segment.
+	change := after.OnDisk - before.OnDisk
+	if fit.Fit == TooShort {
+		change = max(0, after.OnDisk-before.Now.Or(0))
+	}
+	return model.MaybeOf(change, before.Now.IsKnown() && !after.Incomplete)
+}
+
 // NoLimit is the caveat of a partition that is Unlimited, and whose rate is known.
 const NoLimit = "no retention limit applies, so it grows without bound"
 

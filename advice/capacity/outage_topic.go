@@ -75,7 +75,7 @@ type sizing struct {
 }
 
 func (z *sizing) fit(s *model.Snapshot, now model.Instant) TopicFit {
-	disk := presentNeed(z.topic, s)
+	disk, _ := topicNeed(z.topic, s, overrides{})
 	out := TopicFit{Topic: z.topic.Name, Disk: disk.Now, DiskAt: disk.ReadAt, Watched: z.known.Watched, LastWritten: lastWritten(z.topic)}
 	all, restores := ReadersOf(z.Poll, z.topic, z.known), z.Restores[z.topic.Name]
 	z.known, z.readers = all.habits, all.Under(restores)

@@ -95,10 +95,13 @@ func (t *traffic) endHours(elapsed model.Millis, hasSizeLimit bool) {
 
 	t.Hourly = slices.Concat(t.Hourly, slices.Repeat([]model.Bytes{perHour(t.most())}, min(int(hours), kept)))
 	t.Hourly = t.Hourly[max(0, len(t.Hourly)-kept):]
-	t.Since, t.Recent, t.summary = t.Since.Add(hours*hour), withNewHours(t.Recent, t.most()), nil
+	most := t.most()
+	t.Since, t.Recent, t.summary = t.Since.Add(hours*hour), withNewHours(t.Recent, most), nil
 	for n := range t.Partitions {
 		w := &t.Partitions[n]
-		w.Recent = withNewHours(w.Recent, w.Bytes)
+		// A new or busier partition gets the share of its last hour at once, unless that hour was a quiet one for the topic.
+		byShare := model.Bytes(float64(t.Recent) * float64(w.Bytes) / float64(max(1, most)))
+		w.Recent = max(withNewHours(w.Recent, w.Bytes), min(byShare, 24*perHour(w.Bytes)))
 		w.Bytes -= perHour(w.Bytes) * model.Bytes(hours)
 	}
 }

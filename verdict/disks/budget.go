@@ -89,6 +89,7 @@ type Topic struct {
 	replicas  []replica
 	hasGrown  bool              // hasGrown is set once a poll has seen records arrive on some partition.
 	hasRate   bool              // hasRate is set if the rate to plan with is known.
+	isBatch   bool              // isBatch is that of Rate.
 	hasSizes  bool              // hasSizes is set if a leader has reported the size of its log.
 	lacksSize bool              // lacksSize is set if some partition is forecast by offsets. The free space of its disks counts as unknown.
 	requested map[*disk]float64 // requested is the cost of the raise that it waits for.
@@ -105,7 +106,7 @@ func (b Budget) Topic(s *model.Snapshot, report *forecast.Report, traffic Traffi
 		partition.Key = key // The snapshot may lack the partition.
 		outlook, _ := report.Outlook(key)
 		t.hasGrown = t.hasGrown || outlook.Rose.IsKnown()
-		t.hasRate = t.hasRate || rates[n].Planned.IsKnown()
+		t.hasRate, t.isBatch = t.hasRate || rates[n].Planned.IsKnown(), rates[n].isBatch
 		settings, _ := s.Topics[name].Settings[partition.Leader].Get()
 		if outlook.Basis.Has(logs.Offsets) && !hasOwnLocalLimit(settings) { // Any size that the brokers have given is out of date, or only that of a part.
 			t.replicas = append(t.replicas, replica{Key: key, Settings: model.DefaultSettings()})
@@ -196,11 +197,11 @@ func (t *Topic) Reserve(raised topicconfig.Limits) {
 	}
 }
 
-// ReserveFor takes from the disks what the logs will grow by in some time, up to their present limits. A topic that is not
-// known to be written takes nothing.
+// ReserveFor takes from the disks what the logs will grow by in some time, up to their present limits. A topic that has
+// got only one batch takes nothing.
 func (t *Topic) ReserveFor(time model.Millis) {
 	for _, r := range t.replicas {
-		if r.disk != nil && (t.hasRate || t.hasGrown) {
+		if r.disk != nil && !t.isBatch {
 			r.disk.room -= min(float64(r.growthUnder(t.limits)), r.mostWritten(time))
 		}
 	}

@@ -5,6 +5,7 @@ package disks
 import (
 	"cmp"
 	"math"
+	"slices"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -25,6 +26,8 @@ type Rate struct {
 	// Mean, Day and Hour are 0 if they are unknown. Hour is set only if it raises Planned.
 	Mean, Day, Hour float64
 	Busiest         Stretches
+	// isBatch is set if Planned is unknown, and the topic has no records but those of one batch or of its first minutes.
+	isBatch bool
 }
 
 // Rates has the rate of each partition of a topic, by its number.
@@ -41,7 +44,7 @@ func (all Rates) Of(partition int32) (r Rate) {
 // rates returns the rates of the topic with this traffic.
 func (t Traffic) rates(s *model.Snapshot, report *forecast.Report, topic string) Rates {
 	rates := make(Rates, max(0, s.Topics[topic].Partitions))
-	hasHistory := t.Watched >= day
+	hasHistory, mayGrow := t.Watched >= day, false
 	for n := range rates {
 		key := model.PartitionKey{Topic: topic, Partition: int32(n)}
 		outlook, _ := report.Outlook(key)
@@ -53,8 +56,10 @@ func (t Traffic) rates(s *model.Snapshot, report *forecast.Report, topic string)
 
 		oldest, _ := s.Partitions.Get(key).Oldest.Get()
 		age := model.MaybeOf(report.At.Sub(oldest.Timestamp), oldest.Found).Or(0)
-		isSpread := age >= minAgeForRate && outlook.Newest.Or(report.At).Sub(oldest.Timestamp) > OneBatch
-		hasHistory = hasHistory || isSpread || outlook.GetsRecords
+		newest := min(outlook.Newest.Or(report.At), lastWritten)
+		isSpread := age >= minAgeForRate && newest.Sub(oldest.Timestamp) > OneBatch
+		mayBeBatch := age < day && !outlook.Rose.IsKnown() // The newest timestamp is only an upper bound.
+		hasHistory = hasHistory || isSpread && !mayBeBatch || outlook.GetsRecords
 
 		var r Rate
 		if t.Watched >= minAgeForRate || outlook.GetsRecords {
@@ -67,9 +72,10 @@ func (t Traffic) rates(s *model.Snapshot, report *forecast.Report, topic string)
 		lacksSize := !outlook.ByteRate.IsKnown() || outlook.Rose.IsKnown() && outlook.RecordSize.Or(r.Mean) == 0
 		r.Planned = model.MaybeOf(max(r.Mean, r.Planned.Or(0)), !lacksSize)
 		rates[n] = r
+		mayGrow = mayGrow || isSpread
 	}
 	if !hasHistory {
-		clear(rates)
+		return slices.Repeat(Rates{{isBatch: !mayGrow}}, len(rates))
 	}
 	return rates
 }
