@@ -144,6 +144,8 @@ func (rs *Readers) addForecasts(r *Reader, p *lowering.Poll, pairs []forecast.Pa
 		}
 		if due, isDated := f.IfStopped.ByAge.Get(); isDated {
 			r.Backlog.Age = max(r.Backlog.Age, f.Log.RetentionMs.Or(0)-due.Sub(now))
+		} else if f.Status == forecast.StatusRemainder {
+			r.Backlog.Age = max(r.Backlog.Age, f.Backlog.AgeMargin) // The age of such offsets is all margin.
 		}
 		if loss := new(f.IfSurgeLasts()).LossIfStopped(now).At.Or(model.Forever); loss != model.Forever {
 			r.predicted = r.predicted.Least(Survival{AtMost: max(0, loss.Sub(now)), LimitedBy: limitOf(model.Rule(f.IfStopped.Rule.Or(0)))})

@@ -171,7 +171,7 @@ func (f *teamFacts) checkLag(r *report.Report) error {
 	if lag, isKnown := g.LagMs.Get(); isKnown && !isNear(lag, g.LagMarginMs, f.waits) && !(g.LagIsUpperBound && f.waits < model.Millis(lag)) {
 		return fmt.Errorf("it is %s behind", judges.Clock(f.waits))
 	}
-	if since, isBehind := g.BehindSince.Get(); isBehind && since.Sub(sim.Epoch) < f.caughtUpAt-2*companyPoll {
+	if since, isBehind := g.BehindSince.Get(); isBehind && f.caughtUpAt > 0 && since.Sub(sim.Epoch) < f.caughtUpAt-2*companyPoll {
 		return fmt.Errorf("it kept up at %s", judges.Clock(f.caughtUpAt))
 	}
 	// The largest lag goes by timestamps, and may count from the record before the oldest unread one.
