@@ -61,7 +61,7 @@ func (b *tab) wantTexts(selector string, want ...string) {
 
 // cellOf returns a selector for a cell in the row of a group.
 func cellOf(group, column string) string {
-	return fmt.Sprintf(`tr:has(.c-group a[href="./group?name=%s"]) .c-%s`, group, column)
+	return fmt.Sprintf(`tr:has(.c-group a:is([href="./group?name=%[1]s"], [href^="./group?name=%[1]s&"])) .c-%[2]s`, group, column)
 }
 
 func checkOwnerFilter(b *tab, s *testServer) {
