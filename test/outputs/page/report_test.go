@@ -139,8 +139,8 @@ func checkTrial(b *tab, s *testServer) {
 	b.follow(`#fits a[href^="whatif"]`)
 	b.try("payments", "30d")
 	// Three partitions get 31 records of 900 bytes each second.
-	expectText(b, eval[string](b, "location.href"), "#answer", "No group would lose records.", "Disk space now, read ", "At the present limits", "After the change", "202 GiB",
-		"Outage that its readers survive: 1d now, and 7d after the change.", "Their committed offsets then expire", "--add-config 'retention.ms=2592000000'")
+	expectText(b, eval[string](b, "location.href"), "#answer", "No group would lose records by the change", "Disk space now, read ", "At the present limits", "After the change", "202 GiB",
+		"Outage that its readers survive: 1d now, and 6d 23h after the change.", "Their committed offsets then expire", "--add-config 'retention.ms=2592000000'")
 	if refresh := eval[string](b, `document.body.dataset.refresh ?? ""`); refresh != "" && refresh != "0" {
 		b.t.Errorf("the page refreshes itself every %s seconds", refresh)
 	}
