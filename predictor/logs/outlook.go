@@ -25,19 +25,23 @@ type Outlook struct {
 	Newest  model.Maybe[model.Instant]
 	Blocker model.Maybe[Blocker]
 	// Rose is when the high watermark was last seen to rise. It is unknown if no poll has seen a rise.
-	Rose       model.Maybe[model.Instant]
-	Active     model.Maybe[model.Bytes]  // Active is the size of the active segment.
-	ByteRate   model.Maybe[float64]      // ByteRate is the long-run produce rate, in bytes per second.
-	RecordSize model.Maybe[float64]      // RecordSize is the mean number of bytes per offset of the newer records.
-	Lifetime   model.Maybe[model.Millis] // Lifetime is how long a record is kept, as in Facts.Lifetime.
-	WriteRate  model.Maybe[float64]      // WriteRate is the offsets appended per second in the last few minutes.
+	Rose      model.Maybe[model.Instant]
+	Active    model.Maybe[model.Bytes]  // Active is the size of the active segment.
+	ByteRate  model.Maybe[float64]      // ByteRate is the long-run produce rate, in bytes per second.
+	Lifetime  model.Maybe[model.Millis] // Lifetime is how long a record is kept, as in Facts.Lifetime.
+	WriteRate model.Maybe[float64]      // WriteRate is the offsets appended per second in the last few minutes.
 	// Delay is how old the timestamps of the newest records were on arrival. It is unknown if they were not clearly old.
 	Delay model.Maybe[model.Millis]
-	// GetsRecords is set if several polls have seen records arrive, and more are expected.
-	GetsRecords bool
+	Appends
 	// Surge is known only while traffic is far above its usual rate.
 	Surge model.Maybe[Surge]
 	Basis Basis // Basis lists the ways in which missing inputs simplify all forecasts on this partition.
+}
+
+// Appends describes the newer records of a log.
+type Appends struct {
+	RecordSize  model.Maybe[float64] // RecordSize is their mean number of bytes per offset.
+	GetsRecords bool                 // GetsRecords is set if several polls have seen records arrive, and more are expected.
 }
 
 // Blocker is the first record of a log whose timestamp is so far in the future that it blocks deletion by retention.ms.
