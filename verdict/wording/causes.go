@@ -146,7 +146,7 @@ func slowRemedy(d *verdict.Decision) cure {
 
 func rebalancingText(e *verdict.Evidence) string {
 	if period, keepsLeaving := e.Period.Get(); keepsLeaving {
-		return "Its members have joined and left at least once in " + human.Words(period) + " since " + minuteOf(e.Since) + "."
+		return "Its members have joined and left at least once every " + human.Words(period) + " since " + minuteOf(e.Since) + "."
 	}
 	return "Its members are joining or leaving."
 }

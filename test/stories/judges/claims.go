@@ -49,7 +49,7 @@ var claimKinds = []struct {
 }{
 	{regexp.MustCompile(`no progress since (\d.{15}) UTC`), (*claim).checkNoProgress},
 	{regexp.MustCompile(`no progress since the exporter first saw it, at (.{16}) UTC`), (*claim).checkFirstSight},
-	{regexp.MustCompile(`joined and left at least once in (\d+ \w+) since (.{16}) UTC`), (*claim).checkDepartures},
+	{regexp.MustCompile(`joined and left at least once every (\d+ \w+) since (.{16}) UTC`), (*claim).checkDepartures},
 	{regexp.MustCompile(`reads ([\d.,]+) of the ([\d.,]+) records? written`), (*claim).checkRates},
 	{readsFaster, (*claim).checkRates},
 	{regexp.MustCompile(`reads ([\d.,]+) records? each second, and is catching up, which takes (?:about (\d+ \w+)|a few minutes)`), (*claim).checkCatchingUp},
