@@ -112,8 +112,20 @@ func TestHarmfulCommandsAreRecognized(t *testing.T) {
 	}
 }
 
-// checkAlertCommands holds a scrape constant until the pages fire, and checks the commands in their
-// descriptions. promtool prints descriptions only when a test fails, so this test expects no alert.
+// checkRaise requires that a verdict's command, if it changes a config, makes the topic keep more. It reports whether it is one.
+func (s served) checkRaise(t *topic, command string) (isRaise bool) {
+	if !strings.Contains(command, "--alter") {
+		return false
+	}
+	s.checkCommand(command, command)
+	if before, after := t.configs(t.own)[0], t.configs(altered(t.own, command))[0]; !before.deletesMoreThan(after) {
+		s.fail("%s buys no time", command)
+	}
+	return true
+}
+
+// checkAlertCommands holds a scrape constant until the pages fire, and checks that their descriptions lead to recover.
+// promtool prints descriptions only when a test fails, so this test expects no alert.
 func (s served) checkAlertCommands(page string) {
 	tier.Run(s.t)
 	if _, err := exec.LookPath("promtool"); err != nil && os.Getenv("KRE_BROKER") != "1" {
@@ -146,14 +158,10 @@ func (s served) checkAlertCommands(page string) {
 		description, err := strconv.Unquote(string(found[1]))
 		must(s.t, err)
 		s.checkText("an alert", description)
-		for _, command := range regexp.MustCompile(`kafka-[a-z-]+\.sh .*`).FindAllString(description, -1) {
-			commands++
-			t := s.topics[topicName.FindString(command)]
-			s.checkCommand(command, description)
-			if before, after := t.configs(t.own)[0], t.configs(altered(t.own, command))[0]; strings.Contains(command, "--alter") && !before.deletesMoreThan(after) {
-				s.fail("%s buys no time", command)
-			}
+		if strings.Contains(description, ".sh ") {
+			s.fail("an alert has a command of Kafka's tools: %s", description)
 		}
+		commands += strings.Count(description, " recover 'stopped-")
 	}
 	if commands < 20 {
 		s.t.Errorf("only %d commands in:\n%s", commands, out)

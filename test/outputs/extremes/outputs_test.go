@@ -340,7 +340,7 @@ func (t *topic) severities(stopped bool) []string {
 func (s served) checkForecasts() {
 	var body struct {
 		Pairs    []json.RawMessage
-		Verdicts []struct{ Consumergroup, Topic, Severity, Risk string }
+		Verdicts []struct{ Consumergroup, Topic, Severity, Risk, Command string }
 	}
 	s.query("/api/v1/forecasts", &body)
 	forecasts := map[string]string{}
@@ -349,7 +349,11 @@ func (s served) checkForecasts() {
 		must(s.t, json.Unmarshal(raw, &pair))
 		forecasts[pair.Topic] += string(raw) + "\n"
 	}
+	raises := 0
 	for _, v := range body.Verdicts {
+		if v.Severity == "critical" && s.checkRaise(s.topics[v.Topic], v.Command) {
+			raises++
+		}
 		isStopped := strings.HasPrefix(v.Consumergroup, "stopped")
 		want := s.topics[v.Topic].severities(isStopped)
 		// A stopped group's offsets expire under any retention.
@@ -357,6 +361,9 @@ func (s served) checkForecasts() {
 		if want != nil && !slices.Contains(want, v.Severity) && !onlyExpires {
 			s.fail("%s is %s, want one of %v", v.Consumergroup, v.Severity, want)
 		}
+	}
+	if raises < 20 {
+		s.fail("only %d pages have a raise", raises)
 	}
 	if len(body.Pairs) != 2*len(s.topics) {
 		s.fail("%d pairs on %d topics", len(body.Pairs), len(s.topics))
