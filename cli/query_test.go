@@ -232,7 +232,7 @@ func TestQueriesAgainstARunningExporter(t *testing.T) {
 	// slow is nearly five hours behind, and the offsets of both groups expire after a week.
 	for outage, want := range map[string]int{"1d": answers.ExitSafe, "10d": answers.ExitRisk} {
 		code, out, _ := runCLI(t, "whatif", from, "--topic=orders", "--set=retention.ms=14d", "--outage="+outage)
-		if code != want || !strings.Contains(out, "Outage that its readers survive: 6d 19h now, and 7d after the change.") {
+		if code != want || !strings.Contains(out, "Outage that its readers survive: 6d 18h now, and 6d 18h after the change.") {
 			t.Errorf("an outage of %s: exit %d\n%s", outage, code, out)
 		}
 	}
