@@ -31,7 +31,7 @@ func TestDiskSpace(t *testing.T) {
 // holds only the first.
 func groupsRecoverInTurn(s *scene) {
 	const (
-		free      = 8 << 20
+		free      = 640 << 10
 		retention = time.Hour
 		written   = 30 * time.Minute
 	)
