@@ -13,8 +13,8 @@ type Caveat struct {
 	// Subject is the group, topic or config that it concerns. It is empty if the caveat concerns the whole cluster.
 	Subject string
 	Text    string
-	// isOfGroup is set if the subject is a group.
-	isOfGroup bool
+	// canBeAccepted is set for a doubt that --accept-loss clears, which a failed reading is not.
+	canBeAccepted bool
 }
 
 const (
@@ -26,7 +26,7 @@ const (
 func (c Caveat) String() string { return c.Text }
 
 func groupCaveat(kind, group, format string, args ...any) Caveat {
-	return Caveat{kind, group, "group " + human.Name(group) + ": " + fmt.Sprintf(format, args...), true}
+	return Caveat{Kind: kind, Subject: group, Text: "group " + human.Name(group) + ": " + fmt.Sprintf(format, args...)}
 }
 
 func partitionCaveat(kind string, key model.PartitionKey, text string) Caveat {

@@ -253,10 +253,10 @@ func (out *Outcome) addAccepted(accepted []string, readers map[string]bool) {
 	}
 }
 
-// dropDoubts deletes the doubts that do not count against a harmless change. Those are the doubts about a group. For a file,
-// they are all but a rejection by the brokers.
+// dropDoubts deletes the doubts that do not count against a harmless change. Whether a value suffices is still unknown after
+// a failed reading. A file does not ask that, so only a rejection by the brokers counts against it.
 func (out *Outcome) dropDoubts(q Question) {
-	out.Unsure = slices.DeleteFunc(out.Unsure, func(c Caveat) bool { return c.isOfGroup || q.FromFile && c.Kind != kindRejected })
+	out.Unsure = slices.DeleteFunc(out.Unsure, func(c Caveat) bool { return c.canBeAccepted || q.FromFile && c.Kind != kindRejected })
 }
 
 // addLog adds what a change deletes of one log, and marks the groups that are not safe there.

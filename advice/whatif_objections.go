@@ -92,7 +92,7 @@ func (out *Outcome) decide(all objection.List, accepted []string) {
 
 // caveatOf returns the caveat for an objection. Its subject is the first group that it names.
 func caveatOf(o wording.Objection, text string) Caveat {
-	return Caveat{Kind: o.First.Kind.String(), Subject: o.First.Group, Text: text, isOfGroup: !o.First.OfTopic}
+	return Caveat{Kind: o.First.Kind.String(), Subject: o.First.Group, Text: text, canBeAccepted: o.First.CanBeAccepted()}
 }
 
 func hasGroup(sorted []string, group string) bool {

@@ -46,7 +46,7 @@ func TestQueriesNameWhatTheyCannotUse(t *testing.T) {
 		{[]string{"check", from, "--topic.include=x"}, "none matches the topic filters", ""},
 		{[]string{"check", from, config, "--group.include=^fast$"}, "its last partition is 0", ""},
 		{[]string{"whatif", from, "--topic=orders", "--set=retention.ms=9d", "--group.include=x"}, "ordres", "instead of group.include"},
-		{[]string{"whatif", from, "--from-file=" + save("orders: {retention.ms: 9d, min.insync.replicas: 2}")}, "ordres", "skipped min.insync.replicas"},
+		{[]string{"whatif", from, "--from-file=" + save("orders: {retention.ms: 6d, min.insync.replicas: 2}")}, "ordres", "does not evaluate: min.insync.replicas"},
 		{[]string{"plan", brokers, "--set=segment.bytes=10GiB"}, "", "the maximum is"},
 	} {
 		if exit, out, errOut := runCLI(t, c.args...); exit != answers.ExitUnsure || !strings.Contains(out, c.out) || !strings.Contains(errOut, c.errOut) {

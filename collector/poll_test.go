@@ -80,7 +80,8 @@ func checkOrders(t *testing.T, s *model.Snapshot) {
 			Policy: model.PolicyDelete, RetentionMs: 60_000, RetentionBytes: 1_000, SegmentBytes: 100 << 20, SegmentMs: 10_000,
 			SegmentIndexBytes: 10 << 20, IndexIntervalBytes: 4096, TimestampType: model.CreateTime, FileDeleteDelay: 60_000,
 			LocalRetentionMs: -2, LocalRetentionBytes: -2,
-			RetentionMsSource: model.SourceTopic, RetentionBytesSource: model.SourceTopic,
+			RetentionMsSource: model.SourceTopic, RetentionBytesSource: model.SourceTopic, DeleteRetentionMs: model.Known[model.Millis](86_400_000),
+			Overrides: model.ConfigSet(0).With("retention.ms").With("retention.bytes").With("segment.ms"),
 		})
 	}
 	p := s.Partitions.Get(key("orders", 0))
