@@ -115,7 +115,7 @@ func unknownOffsets(forecasts *forecast.TopicReport, n needs) (out []Caveat) {
 		f := &forecasts.Pairs[i]
 		// A group whose offset has expired has an objection of its own, which the operator can accept.
 		if kind, text := advice.UnknownOffset(f); kind != "" && !f.Position.HasExpired() && advice.DependsOnOffset(n[f.Key].Reason) {
-			out = append(out, Caveat{Kind: kind, Subject: f.Key.Group, Text: text, isOfGroup: true})
+			out = append(out, Caveat{Kind: kind, Subject: f.Key.Group, Text: text})
 		}
 	}
 	return out
