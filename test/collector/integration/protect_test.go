@@ -64,6 +64,8 @@ func TestProtectSavesAStoppedGroup(t *testing.T) {
 		c.Must(fetches.Err()) // a deleted record is OFFSET_OUT_OF_RANGE
 		read += fetches.NumRecords()
 	}
+	// A poll must see the member with its old offsets. Otherwise those may have expired during a late poll, and the restore waits.
+	exporter.AwaitPolls(t, 2)
 	c.Must(client.CommitUncommittedOffsets(ctx))
 
 	page := exporter.Await(t, "the restore", endtoend.Patience, func(p endtoend.Page) bool { return p[`protect_changes_total{reason="recovered"}`] == 1 })
