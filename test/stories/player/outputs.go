@@ -83,13 +83,18 @@ func (s *Story) View() *view.View {
 	return new(view.Cache).At(state, view.Freshness{Now: s.Now, MaxAge: engine.MaxAge(s.Poll)})
 }
 
+// Report does what report --from does, for the last week.
+func (s *Story) Report(filters url.Values) (*report.Report, error) {
+	return report.New(s.View(), selector.Parse(filters), (7 * sim.Day).Duration())
+}
+
 // printReport takes parameters such as owner=payments.
 func (s *Story) printReport(args []string) error {
 	params, err := url.ParseQuery(strings.Join(args, "&"))
 	if err != nil {
 		return err
 	}
-	r, err := report.New(s.View(), selector.Parse(params), (7 * sim.Day).Duration())
+	r, err := s.Report(params)
 	if err != nil {
 		s.Out.Addf("report: %v", err)
 		return nil

@@ -116,6 +116,13 @@ func (s *Story) printWhatIf(args []string) error {
 	return nil
 }
 
+// PlanTopic does what plan --topic does. Each setting is a value of --set.
+func (s *Story) PlanTopic(topic string, settings ...string) answers.Plan {
+	changes, err := query.ParseChanges(settings)
+	s.Out.Fail(err)
+	return query.Plan(s.Exporter.Engine.Last(), s.Now, query.Filter{Topics: model.Select(topic)}, 0, changes, 0)
+}
+
 // PlanOutage does what plan --outage does.
 func (s *Story) PlanOutage(outage model.Millis) answers.OutagePlan {
 	return query.PlanOutage(s.Exporter.Engine.Last(), s.Now, query.Filter{}, outage.Duration(), capacity.PlanHorizon.Duration())

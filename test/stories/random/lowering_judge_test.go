@@ -56,13 +56,16 @@ func newLoweringJudge(r *loweringRun) *loweringJudge {
 
 func (j *loweringJudge) consumer() *sim.Consumer { return j.story.Consumer(j.suspect, "orders") }
 
+// isShown reports whether Kafka shows that a consumer reads its topic.
+func isShown(c *sim.Consumer) bool { return c.Committed() || c.Running && !c.Assigns }
+
 func (j *loweringJudge) notePoll(result *engine.Result) {
 	j.extension.notePoll(result)
 	c := j.consumer()
 	if c == nil {
 		return
 	}
-	j.wasShown = j.wasShown || c.Committed() || c.Running && !c.Assigns
+	j.wasShown = j.wasShown || isShown(c)
 	now := j.story.Elapsed()
 	if isFirstLoss := j.isLowered && !j.lead.IsKnown() && judges.RecordsGone(c) > j.goneBefore; isFirstLoss {
 		j.lead = model.Known[model.Millis](0)
@@ -95,11 +98,11 @@ func (j *loweringJudge) noteAllClear() {
 
 // looksLikeMarkers reports whether nothing in Kafka distinguishes the backlog of a partition from transaction markers. A consumer
 // that never joins must also have stayed at such offsets before, which only a lazy one does, and only behind markers.
-func (j *loweringJudge) looksLikeMarkers(c *sim.Consumer, partition int) bool {
+func (s *loweringScript) looksLikeMarkers(c *sim.Consumer, partition int) bool {
 	p, next := c.Topic.Partitions[partition], c.CommittedOffset(partition)
 	isFew := p.Log.End() > next && p.Log.End()-next <= 2 && next > 0
 	seemsToRun := c.Running && !c.Assigns || c.Assigns && c.Lazy && c.Topic.Transactional
-	isRequired := slices.Contains(j.overrides[c.Group], isRequiredSetting)
+	isRequired := slices.Contains(s.overrides[c.Group], isRequiredSetting)
 	return isFew && seemsToRun && !isRequired && p.Timestamp(p.Log.End()-1).Sub(p.Timestamp(next-1)) <= sim.Minute
 }
 

@@ -118,10 +118,11 @@ func (r *loweringRun) nameTopic(string) { r.namesTopic, r.asker = true, byRollba
 
 const isRequiredSetting = "required: true"
 
-func (s *loweringScript) overridesCommand() string {
+// overridesCommand has an entry for each group with settings, and then the further ones.
+func (s *loweringScript) overridesCommand(further ...string) string {
 	var entries []string
 	for _, group := range slices.Sorted(maps.Keys(s.overrides)) {
 		entries = append(entries, fmt.Sprintf("{group: %s, %s}", group, strings.Join(s.overrides[group], ", ")))
 	}
-	return "overrides [" + strings.Join(entries, ", ") + "]"
+	return "overrides [" + strings.Join(append(entries, further...), ", ") + "]"
 }
