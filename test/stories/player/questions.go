@@ -65,6 +65,10 @@ func (s *Story) WhatIf(topic string, args ...string) answers.WhatIf {
 
 // Ask does what whatif --from does.
 func (s *Story) Ask(request query.WhatIfRequest) answers.WhatIf {
+	return query.WhatIf(context.Background(), s.Exporter.Engine.Last(), s.Now, s.logReader(), request)
+}
+
+func (s *Story) logReader() *query.LogReader {
 	e := s.Exporter
 	batches := 0
 	lookup := func(ctx context.Context, now func() model.Instant, batch []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
@@ -74,14 +78,13 @@ func (s *Story) Ask(request query.WhatIfRequest) answers.WhatIf {
 		}
 		return e.collector.LookUp(ctx, now, batch)
 	}
-	logs := &query.LogReader{
+	return &query.LogReader{
 		Engine: func() *engine.Engine { return e.Engine }, Lookup: lookup, Timeout: time.Hour, SegmentsTimeout: time.Hour,
 		Defaults: e.collector.Defaults,
 		LacksTopic: func(_ context.Context, topic string) bool {
 			return !slices.ContainsFunc(s.Topics, func(t *sim.Topic) bool { return t.Name == topic })
 		},
 	}
-	return query.WhatIf(context.Background(), e.Engine.Last(), s.Now, logs, request)
 }
 
 // printGate prints the whole answer of whatif.

@@ -32,6 +32,8 @@ type Story struct {
 	// IsOver, if set, says after each command whether the rest of the story can be left out.
 	IsOver func() bool
 	ended  bool
+	// comparesFigures is set if the outputs must agree at each question.
+	comparesFigures bool
 	// Tasks counts those that have begun and not ended.
 	Tasks int
 	// Faults are those of the runs of recover.
@@ -58,6 +60,7 @@ var firstControl = regexp.MustCompile(`(?m)^\d\w* exporter (\w+)`)
 func PlayFile(text string) (string, error) {
 	s := New()
 	s.CheckAlertLog()
+	s.comparesFigures = true
 	transcript, err := s.Play(text)
 	if err != nil {
 		return transcript, err
@@ -113,6 +116,9 @@ func (s *Story) RunLine(line string, comments []string) error {
 	s.ended = words[0] == "end"
 	if onlyWatches := slices.Contains([]string{"check", "backfill", "plan", "outage", "whatif", "file", "whatif-file", "rollback-dry", "status", "steps", "history", "report", "exporter", "unreadable", "retire"}, words[0]); !onlyWatches {
 		s.Out.Judge.ForgetForecasts()
+	}
+	if s.comparesFigures && slices.Contains(questions, words[0]) {
+		defer func() { s.Out.Fail(s.CheckFiguresAgree()) }()
 	}
 	return command.Run(s, words[1:])
 }

@@ -31,9 +31,13 @@ type topicFigures struct {
 	Fit        string        `json:"fit"`
 	Readers    []string      `json:"readers"`
 	SurvivesMs *model.Millis `json:"survives_ms"`
-	Needs      []string      `json:"needs"`
-	Disk       *model.Bytes  `json:"bytes_now_all_replicas"`
-	DiskChange *model.Bytes  `json:"bytes_change_all_replicas"`
+	MayRead    []struct {
+		Group      string        `json:"consumergroup"`
+		SurvivesMs *model.Millis `json:"survives_ms"`
+	} `json:"may_read"`
+	Needs      []string     `json:"needs"`
+	Disk       *model.Bytes `json:"bytes_now_all_replicas"`
+	DiskChange *model.Bytes `json:"bytes_change_all_replicas"`
 }
 
 type whatIfFigures struct {
@@ -130,6 +134,9 @@ func (f figures) promisesAsItIs(asked model.Millis) (all []promise) {
 	}
 	for _, t := range f.outage.Topics {
 		all = appendLongest(all, promise{source: "plan --outage", groups: t.Readers, topic: t.Topic}, t.SurvivesMs)
+		for _, may := range t.MayRead {
+			all = appendLongest(all, promise{source: "plan --outage", groups: []string{may.Group}, topic: t.Topic}, may.SurvivesMs)
+		}
 		if f.outage.Exit == 0 {
 			all = append(all, promise{source: "the exit code of plan --outage", groups: t.Readers, topic: t.Topic, outage: asked})
 		}

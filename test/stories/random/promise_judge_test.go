@@ -71,22 +71,32 @@ func (j *promiseJudge) play() error {
 	}
 	j.checkAllAreListed()
 	j.countUnknown()
-	err := errors.Join(j.playAsItIs(), j.playProposal(), j.playRaise())
+	err := errors.Join(j.story.CheckFiguresAgree(), j.playAsItIs(), j.playProposal(), j.playRaise())
 	return errors.Join(append(j.errs, err)...)
 }
 
+// checkAllAreListed requires that no needed group is left out. Only the suspect may be named as one that may read.
 func (j *promiseJudge) checkAllAreListed() {
-	listed := map[string]bool{}
+	orders := j.figures.topic("orders")
+	inReport, inPlan := map[string]bool{}, map[string]bool{}
 	for _, g := range j.figures.reports[0].Groups {
-		listed[g.Group] = true
+		inReport[g.Group] = true
+	}
+	for _, group := range orders.Readers {
+		inPlan[group] = true
+	}
+	for _, may := range orders.MayRead {
+		inPlan[may.Group] = may.Group == j.suspect
 	}
 	for _, group := range j.groups {
 		switch {
-		case listed[group], j.unneeded[group]:
+		case j.unneeded[group]:
 		case !j.wasShown[group]:
 			j.counts[neverShown]++
-		default:
+		case !inReport[group]:
 			j.failf(errGroupMissing, "the report has no row for %s", group)
+		case !inPlan[group]:
+			j.failf(errGroupMissing, "plan --outage does not count %s as a reader of orders", group)
 		}
 	}
 }
