@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/url"
 	"reflect"
 	"regexp"
@@ -208,6 +209,9 @@ func (o *outputs) compareTopicsPage(t answers.TopicFit) {
 func (o *outputs) compareOutage(g report.Group) {
 	survives, isKnown := outageOf(g.SurvivesMs)
 	for _, t := range o.plan.Topics {
+		if !slices.Contains(allReaders(t), g.Group) {
+			continue
+		}
 		figure, isOwn := t.SurvivesMs, slices.Equal(t.Readers, []string{g.Group})
 		if i := slices.Index(mayReaders(t), g.Group); i >= 0 {
 			figure, isOwn = t.MayRead[i].SurvivesMs, true
@@ -219,6 +223,16 @@ func (o *outputs) compareOutage(g report.Group) {
 	}
 }
 
+// topicsOf returns those that a group must or may read.
+func (o *outputs) topicsOf(group string) (topics []string) {
+	for _, t := range o.plan.Topics {
+		if slices.Contains(allReaders(t), group) {
+			topics = append(topics, t.Topic)
+		}
+	}
+	return topics
+}
+
 // shownLag matches the beginning of the cell "Behind by".
 var shownLag = regexp.MustCompile(`^(under |≥ )?(\d+[a-z]+(?: \d+[a-z]+)?)`)
 
@@ -228,11 +242,12 @@ func (o *outputs) compareGroupPage(g report.Group) {
 	var largest model.Maybe[model.Millis]
 	var cell string
 	isWhole := true
-	for _, t := range o.plan.Topics {
-		if !slices.Contains(allReaders(t), g.Group) {
-			continue
-		}
-		shown := shownLag.FindStringSubmatch(rows[t.Topic]["c-behind"])
+	topics := o.topicsOf(g.Group)
+	if needsNone := len(topics) == 0; needsNone { // It is listed because it seems dead.
+		topics = slices.Sorted(maps.Keys(rows))
+	}
+	for _, topic := range topics {
+		shown := shownLag.FindStringSubmatch(rows[topic]["c-behind"])
 		isWhole = isWhole && shown != nil && shown[1] != "≥ "
 		if shown == nil {
 			continue

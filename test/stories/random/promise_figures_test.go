@@ -18,6 +18,7 @@ type reportFigures struct {
 	Groups []struct {
 		Group      string        `json:"consumergroup"`
 		SurvivesMs *model.Millis `json:"survives_ms"`
+		WhyUnknown string        `json:"survives_unknown"`
 	} `json:"groups"`
 }
 

@@ -115,6 +115,7 @@ func (j *promiseJudge) countUnknown() {
 		j.counts[outageAnswers]++
 		if g.SurvivesMs == nil {
 			j.counts[unknownOutages]++
+			j.counts["unknown for "+g.WhyUnknown]++
 		}
 	}
 	j.counts[diskAnswers]++
