@@ -138,6 +138,10 @@ func (rs *Readers) addForecasts(r *Reader, p *lowering.Poll, pairs []forecast.Pa
 		}
 		r.offsets = r.offsets.Least(offsetLasts(f, p.Report, offsetsRetention))
 		r.offsets.Doubt = cmp.Or(r.offsets.Doubt, doubtOn(f, maySkip))
+		hasNotBegun := commits && !f.Position.IsCommitted() && !f.Position.HasExpired()
+		if choosesPartitions := f.Standing.NeverJoined; hasNotBegun && !choosesPartitions {
+			r.Backlog = r.Backlog.Longest(wholeLog(p.Snapshot.Partitions.Get(f.Key.PartitionKey), now))
+		}
 		isBehind := !f.KeepsUp() || f.Status == forecast.StatusRemainder
 		if !isBehind || f.Backlog.Markers >= forecast.LikelyMarkers {
 			continue
@@ -151,6 +155,16 @@ func (rs *Readers) addForecasts(r *Reader, p *lowering.Poll, pairs []forecast.Pa
 			r.predicted = r.predicted.Least(Survival{AtMost: max(0, loss.Sub(now)), LimitedBy: limitOf(model.Rule(f.IfStopped.Rule.Or(0)))})
 		}
 	}
+}
+
+// wholeLog returns the limits that keep all records which a partition has now.
+func wholeLog(p model.Partition, now model.Instant) topicconfig.Limits {
+	oldest, _ := p.Oldest.Get()
+	if !oldest.Found {
+		return topicconfig.Limits{}
+	}
+	size, _ := p.Size.Get()
+	return topicconfig.Limits{Age: max(0, now.Sub(oldest.Timestamp)), Size: size.Bytes}
 }
 
 // offsetLasts returns the time until the offset of one partition would expire if its group stopped now.
