@@ -64,6 +64,11 @@ var missingRules = []missingRule{
 	{"the wait of protect uses up max_duration", "TestRandomAllClearsOfProtect SEED=2",
 		mutant.Replace("protect/wait.go", "record.Wait, record.Start = nil, t.in.Now", "record.Wait = nil")},
 
+	{"an outage ignores the age of a commit", "TestRandomPromises SEED=20",
+		mutant.Replace("advice/capacity/survival.go", "r.offsets = r.offsets.Least(offsetLasts(f, p.Report, offsetsRetention))", "")},
+	{"the disk space ignores a rise", "TestRandomPromises SEED=57",
+		mutant.Replace("verdict/disks/traffic.go", "h.day + max(0, h.last-float64(sameHour)/3600)", "h.day")},
+
 	{"the time left is too long", "TestRandomSurges SEED=172", withConstant("predictor/internal/losstime", "surgeMargin = 0.02", "0")},
 }
 
