@@ -64,7 +64,11 @@ var guesses = []string{
 }
 
 // testsOfGuesses has the files that may use such a name, because they test the guess itself.
-var testsOfGuesses = map[string]string{"random/calm_test.go": "Readers", "status_test.go": "StatusAbandoned"}
+var testsOfGuesses = map[string]string{
+	"random/calm_test.go": "Readers", "status_test.go": "StatusAbandoned",
+	// These compare the readers that an answer names with those of the other answers, and with those of the story.
+	"player/figures_agree.go": "Readers", "random/promise_figures_test.go": "Readers", "random/promise_judge_test.go": "Readers",
+}
 
 func TestTheJudgeSharesNoGuessWithTheProduct(t *testing.T) {
 	written, writtenErr := filepath.Glob("*.go")
