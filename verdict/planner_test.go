@@ -273,9 +273,11 @@ func (c *cluster) addTopic(group, topic string, limits topicconfig.Limits, lag m
 	}
 	c.report.Pairs = append(c.report.Pairs, f)
 	c.snapshot.Groups[group] = model.Group{Name: group, State: "Empty", ProtocolType: "consumer"}
-	c.snapshot.Partitions.Put(key, model.Partition{Leader: 1, Replicas: []model.BrokerID{1}})
+	lifetime := c.setLimits(topic, limits)
+	oldest := model.OffsetAndTimestamp{Timestamp: c.now.Add(-lifetime), Found: true}
+	c.snapshot.Partitions.Put(key, model.Partition{Leader: 1, Replicas: []model.BrokerID{1}, Oldest: model.ReadAt(oldest, c.now)})
 	c.report.Partitions[key] = logs.Outlook{Rose: c.in(0), ByteRate: model.Known(float64(mib))}
-	c.snapshot.Brokers[1].Dirs["/data"].Replicas[key] = model.Bytes(c.setLimits(topic, limits)/1000) * mib
+	c.snapshot.Brokers[1].Dirs["/data"].Replicas[key] = model.Bytes(lifetime/1000) * mib
 }
 
 // setLimits changes the limits of a topic of addTopic, and returns how long it then keeps a record.

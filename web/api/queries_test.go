@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // hourlyLog is a log of ten segments of 10 offsets, one an hour, the last one active.
@@ -37,7 +38,14 @@ func withQueries(t *testing.T, f func(*exportertest.Rig)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.VariedCluster)
-		r.Predictor.ReportFunc, r.Predictor.LogsFunc = exportertest.VariedReport, hourlyLog
+		r.Predictor.LogsFunc = hourlyLog
+		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
+			report, orders := exportertest.VariedReport(s, now), model.PartitionKey{Topic: "orders"}
+			outlook := report.Partitions[orders]
+			outlook.Rose = model.Known(now) // A log of an hour has a rate only if a poll has seen it grow.
+			report.Partitions[orders] = outlook
+			return report
+		}
 		r.Start()
 		synctest.Wait()
 		f(r)

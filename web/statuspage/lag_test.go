@@ -52,7 +52,7 @@ func TestBehindBy(t *testing.T) {
 func TestTopicViewBeginsWithWhatTheTopicKeeps(t *testing.T) {
 	report := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		r := exportertest.SimpleReport(s, now)
-		r.Partitions = map[model.PartitionKey]logs.Outlook{{Topic: "orders"}: {ByteRate: model.Known(1024.0 / 36)}}
+		r.Partitions = map[model.PartitionKey]logs.Outlook{{Topic: "orders"}: {Rose: model.Known(now), ByteRate: model.Known(1024.0 / 36)}}
 		return r
 	}
 	withStatusPage(t, report, func(r *exportertest.Rig) {
