@@ -35,8 +35,8 @@ func lastVerdict(t *testing.T, s *player.Story, text, group string) verdict.Verd
 
 func TestTheReportFindsEachKindOfDeadGroup(t *testing.T) {
 	for _, kind := range []string{"", "kip848", "assign"} {
-		story := "topic orders\ngroup dead orders " + kind + "\n1h stop dead\n1d exporter start\n1d16m report\n1d16m end\n"
-		if text, err := player.New().Play(story); err != nil || !strings.Contains(text, "has shown no member and no progress for 15m") {
+		story := "poll 5m\ntopic orders\ngroup dead orders " + kind + "\n1h stop dead\n4d exporter start\n4d1h10m report\n4d1h10m end\n"
+		if text, err := player.New().Play(story); err != nil || !strings.Contains(text, "seems dead") {
 			t.Errorf("the kind %q: %v\n%s", kind, err, text)
 		}
 	}

@@ -52,7 +52,10 @@ func TestReadmeCommands(t *testing.T) {
 			exporter.Await(t, "a forecast", waitTimeout, func(p endtoend.Page) bool {
 				return p.Has(fmt.Sprintf("%s{consumergroup=%q,topic=%q}", endtoend.LossMetric, name, name))
 			})
-			exporter.AwaitPolls(t, 3) // plan needs a produce rate
+			// plan needs a write rate, which a single batch does not give.
+			_, err := c.Produce(c.Context(waitTimeout), name, 0, 100, time.Now())
+			c.Must(err)
+			exporter.AwaitPolls(t, 3)
 		case is("curl"), is("plan"), is("report"):
 			run(command, 0, name)
 		case is("doctor"):
