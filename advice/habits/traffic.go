@@ -68,10 +68,14 @@ func (t *traffic) add(s *model.Snapshot, report *forecast.Report, topic model.To
 	partitions := make([]written, max(0, topic.Partitions))
 	copy(partitions, t.Partitions)
 	t.Partitions = partitions
+	hasCountedAll := true
 	for n := range partitions {
-		partitions[n].add(s, report, model.PartitionKey{Topic: topic.Name, Partition: int32(n)})
+		if !partitions[n].add(s, report, model.PartitionKey{Topic: topic.Name, Partition: int32(n)}) {
+			hasCountedAll = false
+		}
 	}
-	if elapsed := report.At.Sub(t.Since); elapsed >= hour {
+	// Hours stay open while some of their records have no size. Otherwise those would all count in a later hour, as a rise.
+	if elapsed := report.At.Sub(t.Since); elapsed >= hour && hasCountedAll {
 		t.endHours(elapsed, topic.HasSizeLimit())
 	}
 	if t.summary == nil && len(t.Hourly) > 0 {
@@ -106,16 +110,17 @@ func (t *traffic) endHours(elapsed model.Millis, hasSizeLimit bool) {
 	}
 }
 
-// add counts the new offsets of a partition, as soon as the size of its records is known.
-func (w *written) add(s *model.Snapshot, report *forecast.Report, key model.PartitionKey) {
+// add counts the new offsets of a partition, as soon as the size of its records is known. It reports whether none is left.
+func (w *written) add(s *model.Snapshot, report *forecast.Report, key model.PartitionKey) (isCounted bool) {
 	end := model.MaybeOf(s.Partitions.Get(key).End.Get()).Or(w.End)
 	if w.End > 0 && end > w.End {
 		outlook, _ := report.Outlook(key)
 		size, isKnown := outlook.RecordSize.Get()
 		if !isKnown {
-			return
+			return false
 		}
 		w.Bytes += model.Bytes(float64(end-w.End) * size)
 	}
 	w.End = end
+	return true
 }

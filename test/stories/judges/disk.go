@@ -56,7 +56,25 @@ func (c *claim) produceRates(partition int) []float64 {
 		rates = append(rates, r.written)
 		return false // No period ends the search.
 	})
-	return rates
+	return append(rates, c.rateAfterRise(partition))
+}
+
+// rateAfterRise returns the rate that a partition would have if its last day lasted, or if its last whole hour showed a lasting
+// rise. That hour may have ended up to an hour ago.
+// What it had above the same hour of the day before is added to the rate of the day.
+func (c *claim) rateAfterRise(partition int) (highest float64) {
+	totals, perHour := c.facts.Partitions[partition].totals, max(1, int(sim.Hour/c.cluster.Poll))
+	rate := func(end, hours int) float64 {
+		written := totals[max(0, end)].written - totals[max(0, end-hours*perHour)].written
+		return float64(written) / (float64(hours) * Seconds(sim.Hour))
+	}
+	for end := max(0, len(totals)-1-perHour); end < len(totals); end++ {
+		highest = max(highest, rate(end, 1), rate(end, max(1, min(24, end/perHour+1))))
+		if hasEarlierDay := end >= 24*perHour; hasEarlierDay {
+			highest = max(highest, rate(end, 24)+rate(end, 1)-rate(end-24*perHour, 1))
+		}
+	}
+	return highest
 }
 
 // extraBytes returns how much a raise adds to all replicas of a partition that gets so many bytes each second. A limit
