@@ -116,7 +116,8 @@ func (r *Reader) addLag(p *lowering.Poll, pairs []forecast.Pair, delay model.Mil
 		f := &pairs[i]
 		r.Unread += f.Backlog.Offsets.Or(0)
 		mayBeRecords := f.Status == forecast.StatusRemainder && f.Backlog.Markers == forecast.NoMarkers
-		if mayBeRecords && f.Backlog.AgeMargin > r.Lag.Age.Or(0)+r.Lag.Margin {
+		keepsUpElsewhere := !r.Lag.IsBehind(p.Interval)
+		if mayBeRecords && keepsUpElsewhere && f.Backlog.AgeMargin > r.Lag.Age.Or(0)+r.Lag.Margin {
 			r.Lag.Age, r.Lag.Margin = f.Backlog.Age, f.Backlog.AgeMargin
 		}
 	}

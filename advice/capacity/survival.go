@@ -210,6 +210,8 @@ func doubtOn(f *forecast.Pair, maySkip bool) string {
 		return about(f, "it has unread records on %s/%d, and has never committed there")
 	case !f.Position.IsCommitted() && maySkip:
 		return about(f, "it has never committed on %s/%d, so it may skip the records that arrive there. If it starts at the earliest offset, set auto_offset_reset")
+	case !f.Position.IsCommitted() && f.Log.Start.Or(0) < f.Log.End.Or(0):
+		return about(f, "it has never committed on %s/%d, so nothing shows how far it has read")
 	case hasUnread && !isDated && !f.KeepsUp():
 		return about(f, "the age of its unread records on %s/%d is unknown")
 	}

@@ -18,7 +18,7 @@ import (
 func TestRandomPromises(t *testing.T) {
 	var mu sync.Mutex
 	counts := map[string]int{}
-	judgeSeeds(t, quarterOf(200, 3, 53, 64, 67, 113), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(200, 3, 53, 64, 67, 113, 3205, 3281), func(seed uint64) judgement {
 		j := newPromiseJudge(seed)
 		err := j.play()
 		mu.Lock()
