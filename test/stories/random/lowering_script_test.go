@@ -105,7 +105,10 @@ func (s *loweringScript) limitThatKeeps(d model.Millis) string {
 func (s *loweringScript) lower() string  { return s.limit + "=" + s.limitThatKeeps(s.kept) }
 func (s *loweringScript) higher() string { return s.limit + "=" + s.limitThatKeeps(keptByHigher) }
 
-const deadListener = "a dead listener"
+const (
+	deadListener    = "a dead listener"
+	addedPartitions = "added partitions"
+)
 
 // suspectPasts are the ways in which a needed group comes to look like a retired one, or its backlog like markers.
 var suspectPasts = []struct {
@@ -119,7 +122,7 @@ var suspectPasts = []struct {
 	{"sparse records", true, (*loweringScript).drawSparseBacklog},
 	{"a backfill in turns", false, (*loweringScript).drawBackfillInTurns},
 	{"a backfill on a quiet topic", true, (*loweringScript).drawBackfillInTurns},
-	{"added partitions", false, (*loweringScript).drawAddedPartitions},
+	{addedPartitions, false, (*loweringScript).drawAddedPartitions},
 	{"an expiry", false, (*loweringScript).drawExpiry},
 	{"a replaced ID with a backlog", false, (*loweringScript).drawReplacedBacklog},
 }

@@ -51,6 +51,10 @@ func newPromiseScript(seed uint64) *promiseScript {
 	s.drawTimes()
 	s.drawTopics()
 	s.drawReaders()
+	// The command that shows a new partition to a job would also end its schedule.
+	if s.oneIn(4) && (isControl || past.name != addedPartitions) {
+		s.drawJob()
+	}
 	if isControl {
 		s.drawControl()
 	} else {
@@ -102,16 +106,17 @@ func (s *promiseScript) drawTopics() {
 	s.add(0, "topic payments rate=0.2 retention.ms=%s segment.ms=%s", judges.Clock(s.duration(s.kept/2, 3*s.kept)), judges.Clock(segment))
 }
 
-// drawReaders adds a group that keeps up on orders, one that keeps up on both topics, and sometimes a job.
+// drawReaders adds a group that keeps up on orders, and one that keeps up on both topics.
 func (s *promiseScript) drawReaders() {
 	s.drawHealthyGroup("steady")
 	kind := s.drawKind()
 	s.addGroup(0, "both", kind)
 	s.add(0, "group both payments %s", kind)
-	if s.oneIn(4) {
-		s.addGroup(0, "scheduled", s.oneOf("", "kip848", "assign"))
-		s.add(0, "batch scheduled %s", judges.Clock(s.duration(s.kept/10, s.kept/3)))
-	}
+}
+
+func (s *promiseScript) drawJob() {
+	s.addGroup(0, "scheduled", s.oneOf("", "kip848", "assign"))
+	s.add(0, "batch scheduled %s", judges.Clock(s.duration(s.kept/10, s.kept/3)))
 }
 
 // drawTraffic changes nothing in the last two hours, nor afterwards, but for the bursts that come each night.
