@@ -43,8 +43,10 @@ func (l Log) Steady() (steady Steady, ok bool) {
 // mostWritten returns the bytes that the log gets in a period: those at its rate, and at least those of its busiest stretch.
 func (l Log) mostWritten(period model.Millis) float64 {
 	atRate := func(time model.Millis) float64 { return l.Rate.Or(0) * float64(time) / 1000 }
-	partOfDay := period % day
-	return max(atRate(period), l.Busiest.bytesIn(period), atRate(period-partOfDay)+l.Busiest.bytesIn(partOfDay))
+	// A stretch that is shorter than the period is filled up at the rate. Whole days keep a nightly burst from counting twice.
+	filledUp := func(stretch model.Millis) float64 { return l.Busiest.bytesIn(stretch) + atRate(period-stretch) }
+	wholeDays := min(period, l.Busiest.longest()) / day * day
+	return max(atRate(period), l.Busiest.bytesIn(period), filledUp(period%day), filledUp(wholeDays))
 }
 
 // Growth returns how much more disk space the log takes at its steady size than now. ok is false if no limit bounds that size.

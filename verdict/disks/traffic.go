@@ -91,6 +91,11 @@ type Stretches struct {
 	share              float64
 }
 
+// longest returns the length of the longest stretch that is known.
+func (s Stretches) longest() model.Millis {
+	return model.Millis(max(0, len(s.ofBusiestPartition)-1)) * hour
+}
+
 // bytesIn returns the bytes of the busiest stretch that is no longer than a period. It interpolates between whole hours.
 func (s Stretches) bytesIn(period model.Millis) float64 {
 	longest := model.Millis(len(s.ofBusiestPartition) - 1)
