@@ -62,7 +62,7 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *forecast.Report, no
 		raises := overrides{rates: q.Usage(t.Name).Rates}
 		if isChosen(t.Name) {
 			sizing := sizing{OutageQuestion: q, topic: t, known: q.Usage(t.Name), seesAllGroups: seesAllGroups}
-			fit := sizing.fit(s, now)
+			fit := sizing.fit(s)
 			if fit.Fit == TooShort {
 				raises.changes = fit.Needs
 			}

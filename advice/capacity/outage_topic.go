@@ -74,7 +74,7 @@ type sizing struct {
 	records, offsets        Survival
 }
 
-func (z *sizing) fit(s *model.Snapshot, now model.Instant) TopicFit {
+func (z *sizing) fit(s *model.Snapshot) TopicFit {
 	disk, _ := topicNeed(z.topic, s, overrides{})
 	out := TopicFit{Topic: z.topic.Name, Disk: disk.Now, DiskAt: disk.ReadAt, Watched: z.known.Watched, LastWritten: lastWritten(z.topic)}
 	all, restores := ReadersOf(z.Poll, z.topic, z.known), z.Restores[z.topic.Name]

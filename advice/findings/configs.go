@@ -163,7 +163,7 @@ func bytesExceedVolume(t *advice.Topic, w clusterView) (Finding, bool) {
 	for _, id := range slices.Sorted(maps.Keys(hosted)) {
 		n := hosted[id]
 		total, ok := capacity(w.Brokers[id])
-		if !ok || limit <= total/n || total/n > minSpacePerReplica(t, hosted, w) {
+		if !ok || limit <= total/n || total/n > minSpacePerReplica(hosted, w) {
 			continue
 		}
 		return Finding{
@@ -176,7 +176,7 @@ func bytesExceedVolume(t *advice.Topic, w clusterView) (Finding, bool) {
 }
 
 // minSpacePerReplica returns the smallest capacity per hosted replica among the topic's brokers.
-func minSpacePerReplica(t *advice.Topic, hosted map[model.BrokerID]model.Bytes, w clusterView) model.Bytes {
+func minSpacePerReplica(hosted map[model.BrokerID]model.Bytes, w clusterView) model.Bytes {
 	least := model.Bytes(math.MaxInt64)
 	for id, n := range hosted {
 		if total, ok := capacity(w.Brokers[id]); ok {

@@ -15,7 +15,7 @@ const (
 	// minAgeForRate is how long a log must exist or be watched for its size to give a rate. The first batch on a new partition
 	// is only seconds old, and would give many times the true rate.
 	minAgeForRate = hour / 6
-	// Records that were all written within OneBatch say nothing about a rate.
+	// OneBatch is the time within which records count as written at once, and so say nothing about a rate.
 	OneBatch = hour / 60
 )
 

@@ -105,13 +105,13 @@ func (s section) markdown(name string) ([]byte, error) {
 	}
 	title, rest, _ := strings.Cut(string(source), "\n")
 	files, err := fs.Glob(s.files, "*.md")
-	list := ""
+	var list strings.Builder
 	for _, file := range files {
 		if file != "README.md" {
-			list += "- [" + strings.TrimSuffix(file, ".md") + "](" + file + ")\n"
+			list.WriteString("- [" + strings.TrimSuffix(file, ".md") + "](" + file + ")\n")
 		}
 	}
-	return []byte(title + "\n\n" + list + rest), err
+	return []byte(title + "\n\n" + list.String() + rest), err
 }
 
 // resolve converts a link on the named page to a URL. It returns the path and false for a file of the repository that is not

@@ -41,7 +41,7 @@ type promiseScript struct {
 }
 
 func newPromiseScript(seed uint64) *promiseScript {
-	s := &promiseScript{loweringScript: loweringScript{script: newScript(seed), unneeded: map[string]bool{}, overrides: map[string][]string{}}}
+	s := &promiseScript{script: newScript(seed), unneeded: map[string]bool{}, overrides: map[string][]string{}}
 	past, isControl := suspectPasts[s.random.IntN(len(suspectPasts))], seed%3 == 0
 	shapes := []trafficShape{steadyTraffic, steadyTraffic, risenTraffic, risenTraffic, fallenTraffic, nightlyBursts, nightlyBursts, quietPartition}
 	s.traffic = shapes[s.random.IntN(len(shapes))]
