@@ -4,6 +4,7 @@ package recovery
 
 import (
 	"fmt"
+	"slices"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -91,6 +92,10 @@ func (r *Result) conclude(o Options) {
 	}
 	r.Errors = append(append(raises.Errors("cannot raise"), offsets.Errors("cannot set the offset on")...), r.Errors...)
 	r.leaveForOperator(o)
+	// A run commits only after it has seen the offsets stand still, which the exporter may not have noticed yet.
+	if slices.ContainsFunc(r.Offsets, func(o Offset) bool { return o.Status == execute.Done }) {
+		r.Answer.Plan.IsMoving = false
+	}
 	r.Start = r.Answer.Plan.Start(o.choice())
 }
 
