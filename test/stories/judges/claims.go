@@ -22,7 +22,8 @@ import (
 const rateSlack = 1.35
 
 // longestPeriod is the longest period for which a message may state a mean rate.
-const longestPeriod = 8 * sim.Day
+// The rate of a job that runs about weekly is the mean of several runs.
+const longestPeriod = 24 * sim.Day
 
 // claim is a phrase of a message, with what is needed to compare it with the truth.
 type claim struct {
@@ -376,7 +377,7 @@ func (c *claim) checkDeleted() error {
 	return c.checkCount(total)
 }
 
-// deletedInDoubt counts the deleted offsets that are only listed as perhaps missed: those of a partition on which the group has
+// deletedInDoubt counts the deleted offsets that are only listed as perhaps missed: those of a partition on which the group had
 // never committed, and a few on a quiet one, which may be transaction markers.
 func (c *claim) deletedInDoubt() (offsets model.Offset) {
 	for i, p := range c.consumer.Topic.Partitions {
@@ -386,6 +387,8 @@ func (c *claim) deletedInDoubt() (offsets model.Offset) {
 			offsets += p.Log.Start()
 		case p.Quiet:
 			offsets += FewOffsets
+		default:
+			offsets += c.facts.Partitions[i].deletedWithoutCommit
 		}
 	}
 	return offsets

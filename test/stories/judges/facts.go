@@ -24,6 +24,8 @@ type facts struct {
 
 // PartitionFacts is what has truly happened to a consumer on one partition.
 type PartitionFacts struct {
+	// deletedWithoutCommit is the log start at the last poll at which the consumer had never committed here.
+	deletedWithoutCommit model.Offset
 	// totals has an entry for each poll interval.
 	totals []totals
 	// MovedAt is when its committed offset last moved, and waitingSince when it last moved or had so few offsets
@@ -70,6 +72,9 @@ func (f *facts) note(now model.Instant) {
 		p.totals = append(p.totals, totals{c.RecordsRead(i), c.Topic.Partitions[i].Written})
 		if c.Offsets == nil {
 			continue
+		}
+		if !c.HasOffset(i) && !c.HasExpired(i) {
+			p.deletedWithoutCommit = c.Topic.Partitions[i].Log.Start()
 		}
 		offset := c.Offsets[i]
 		if c.Checkpoints || c.SilentReset {
