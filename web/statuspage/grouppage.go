@@ -36,20 +36,22 @@ type groupPage struct {
 	Plan                     *planText // nil if the group needs no step
 	Cards                    []card
 	MoreCards                int
-	Progress                 []progress
-	Protection               protection
-	Extended                 bool // one of Topics is
-	Owned                    bool // one of Topics has an owner
-	Notes                    []wording.StatusNote
-	Topics                   []topicText
-	Pages                    pageLinks
-	Thresholds               thresholdTable
-	Remembered               rememberedTable
-	IsRemembered             bool // The exporter knows where the group should go on, on some topic without offsets.
-	Losses                   lossTable
-	History                  *historyText // nil if the group has none
-	Members                  *memberList  // nil if Kafka does not know its members
-	Findings                 findingList
+	// Leading is the index of the card whose cause stands below the deadline.
+	Leading      int
+	Progress     []progress
+	Protection   protection
+	Extended     bool // one of Topics is
+	Owned        bool // one of Topics has an owner
+	Notes        []wording.StatusNote
+	Topics       []topicText
+	Pages        pageLinks
+	Thresholds   thresholdTable
+	Remembered   rememberedTable
+	IsRemembered bool // The exporter knows where the group should go on, on some topic without offsets.
+	Losses       lossTable
+	History      *historyText // nil if the group has none
+	Members      *memberList  // nil if Kafka does not know its members
+	Findings     findingList
 }
 
 // ServeGroup serves the page of the group that the parameter name gives. Alerts link to it.
@@ -94,6 +96,8 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	}
 	if len(topics) > 1 && page.Summary.Loss != "" {
 		page.LossTopic, page.DeadlineTopic = topicName(slices.MinFunc(topics, lossFirst).Topic), topicName(groups[0].earliest().Topic)
+		isDeadlineTopic := func(topic link) bool { return topic.Text == page.DeadlineTopic }
+		page.Leading = max(0, slices.IndexFunc(page.Cards, func(c card) bool { return slices.ContainsFunc(c.Topics, isDeadlineTopic) }))
 	}
 	if name != "" { // an empty name would match all
 		page.Losses = s.lossTable(s.Losses(name, ""), groupLosses)

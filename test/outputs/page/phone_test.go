@@ -72,7 +72,7 @@ func TestAGroupsPageBeginsWithItsEarliestDeadlineAndTheCause(t *testing.T) {
 	b.open(s.url + "/group?name=billing")
 	b.save("cause-first-phone", false)
 	const heading = "critical records lost next loss in 46m"
-	b.wantTexts("#topics tbody .c-time", "critical records lost", "warning 46m left")
+	b.wantTexts("#topics tbody .c-time", "critical records lost next loss in 1d", "warning 46m left")
 	b.wantTexts("#cause .headline", "critical records lost on orders, next loss in 46m on payments")
 	beforePlan, _, hasPlan := strings.Cut(eval[string](b, visibleTextJS), "What to do")
 	if !hasPlan || !strings.Contains(beforePlan, "payments: It has no members") {
